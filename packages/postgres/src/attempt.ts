@@ -15,12 +15,12 @@ export interface Attempt {
    * The client's own transaction function has returned, so Todoke no longer owns the connection.
    */
   hasReturned?: true;
-  /** Todoke has closed the connection, because the app's function waited for a second one. */
+  /** The app's function waited for a second connection, so Todoke has closed this one. */
   isBlocked?: true;
-  /** The pool of the attempt's connection, if Todoke guards that pool. */
+  /** The `pg` pool of the attempt's connection, if that pool has passed through `guardPool`. */
   pool?: object;
   phase: "begin" | "write" | "commit" | "ended";
-  /** Only a guarded `pg` pool provides it. */
+  /** Set only with such a pool: `guardPool` lets Todoke watch the connection. */
   connection?: ObservedConnection;
 }
 

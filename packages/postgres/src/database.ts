@@ -1,9 +1,14 @@
+// The interface between the recorder and Postgres. The recorder gives its `Work` to
+// `Database.transact`, which runs it in one transaction with the event's receipt.
 import type { Warn } from "@todoke/core/diagnostics/warnings";
 import type { TransactionFailure } from "./failure.ts";
 import type { Notifications } from "./notifications.ts";
 import type { SqlReceipt } from "./receipts.ts";
 
-/** The app's function. Only its own {@link Database} knows the type of `tx`. */
+/**
+ * The app's SQL function, which writes its business rows. `tx` has the type `never` here, because
+ * only the {@link Database} that calls the function knows its real type.
+ */
 export type WriteRows = (tx: never) => unknown;
 
 export const ISOLATION_LEVELS = ["read committed", "repeatable read", "serializable"] as const;
@@ -14,18 +19,24 @@ export type Query = (text: string) => PromiseLike<readonly unknown[]>;
 
 /** The transaction of one event. */
 export interface TransactionRequest {
+  /** Names the Todoke component. With the event id, it is the key of a receipt. */
   readonly component: string;
   /** Without it, the transaction only reads, or tests the database. */
   readonly receipt: SqlReceipt | undefined;
+  /** The time limit of the whole transaction. */
   readonly milliseconds: number;
   readonly isolationLevel?: IsolationLevel | undefined;
   readonly warn?: Warn | undefined;
 }
 
 /**
+ * Todoke's code that runs inside the transaction.
+ *
  * @param existing the event's receipt, if it was already there
  * @param run calls the app's function with `tx`, and returns its result
- * @returns a new digest for the receipt, if the function has read more of its message
+ * @param notifications reads and writes the table `todoke_notifications` in this transaction
+ * @returns a new digest for the receipt, if the app's function has read more fields of the event's
+ * message than the receipt's digest covers
  */
 export type Work = (
   existing: SqlReceipt | undefined,

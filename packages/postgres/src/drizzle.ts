@@ -51,6 +51,10 @@ export function database<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Sender
 
 const isPgPool = (client: object): client is Pool => "idleCount" in client;
 
+/**
+ * Tells the drivers apart by the members of their clients: postgres.js has `unsafe`, and `pg` and
+ * PGlite have `query`. Only a single `pg` Client, which is no pool, has `connectionParameters`.
+ */
 function adaptDrizzle<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
   // withReplicas() wraps the database that takes the writes.
   const primary = asObject(asObject(db).$primary ?? db);
@@ -82,7 +86,8 @@ function adaptDrizzle<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database 
       // A transaction that cannot be gated is not refused: an app may wrap its transactions, and
       // correct code works without the gate.
       if (!isUnsupported) currentCaller()?.attempt.warn({ code: "unsupported_driver" });
-      // The gate cannot see this driver's queries, so it must not report that there were none.
+      // The gate cannot see this driver's queries, and would warn that the function has sent none.
+      // Admitting an empty query prevents that.
       gate.admit("");
       return tx;
     },
@@ -97,7 +102,10 @@ function adaptDrizzle<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database 
   });
 }
 
-/** `session` and its `client` are private fields of Drizzle. */
+/**
+ * Whether the transaction's client is one that the gate can wrap. `session` and its `client` are
+ * private fields of Drizzle.
+ */
 function canGate(tx: DrizzleTransaction): boolean {
   const client = asObject(asObject(asObject(tx).session).client);
   return !("bulkInsert" in tx) && ("unsafe" in client || "query" in client);
@@ -107,6 +115,7 @@ function canGate(tx: DrizzleTransaction): boolean {
 function gateTransaction(tx: DrizzleTransaction, gate: Gate): DrizzleTransaction {
   const { session } = asObject(tx);
   const client = asObject(asObject(session).client);
+  // Not lazy: Drizzle builds a query of postgres.js only to send it.
   const gated =
     "unsafe" in client ? gateSql(client, gate, { isLazy: false }) : gateClient(client, gate);
   Object.defineProperty(session, "client", {
@@ -119,7 +128,7 @@ function gateTransaction(tx: DrizzleTransaction, gate: Gate): DrizzleTransaction
     },
   });
   // Drizzle sends a write only when it is awaited. So the gate counts each write that the function
-  // starts to build.
+  // starts to build, and warns if one is never sent.
   watchBuilders(tx, ["insert", "update", "delete", "call"], gate);
   intercept(tx, "execute", (build, args) => {
     const query: { getQuery?(): { sql: string } } = asObject(build(...args));

@@ -15,8 +15,9 @@ const INTERVAL_MILLISECONDS = 60_000;
 const RUN_MILLISECONDS = 3_000;
 
 /**
- * Deletes the rows of `todoke_notifications` whose events are recorded in DynamoDB. It runs in the
- * consumer, because only a consumer can reach those rows.
+ * Deletes the rows of `todoke_notifications` that are no longer needed. That table keeps a
+ * notification that was committed with its event's rows, until the event is recorded in DynamoDB.
+ * The cleaner runs in the consumer, because only a consumer can reach those rows.
  */
 export interface Cleaner {
   /** Notes that a notification was stored in this database. */
@@ -41,6 +42,7 @@ export function createCleaner(options: SqlOptions): Cleaner {
     dueAt.set(database, performance.now() + INTERVAL_MILLISECONDS);
     const request = {
       component: options.component,
+      // These transactions belong to no event, so they insert no receipt.
       receipt: undefined,
       milliseconds: RUN_MILLISECONDS,
     };
@@ -56,6 +58,8 @@ export function createCleaner(options: SqlOptions): Cleaner {
       await notifications.delete([...recorded.keys()]);
       return undefined;
     });
+    // Without its due time, the database is cleaned again at once: in the next batch that adds a
+    // row.
     if (!failure && oldEventIds.length >= ROWS_OF_A_BACKLOG) dueAt.delete(database);
     return failure && errorText(failure.error);
   }

@@ -1,4 +1,5 @@
-// What `todoke/postgres` and Drizzle on postgres.js have in common.
+// What `todoke/postgres` and Drizzle on postgres.js have in common: the gate for their queries, and
+// a fix for a lost connection.
 import { readFileSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { asObject } from "@todoke/core/base/object";
@@ -7,8 +8,9 @@ import { type Gate, intercept } from "./gate.ts";
 import { isWrite } from "./sql-text.ts";
 
 /**
- * Keeps postgres.js 3 from ending a transaction or a savepoint whose connection has closed. Its
- * ROLLBACK would end the process, or reach the next transaction after a reconnect.
+ * Wraps the body of a transaction or a savepoint. If the body throws, postgres.js 3 sends ROLLBACK,
+ * even if the connection has closed. That ROLLBACK would end the process, or reach the next
+ * transaction after a reconnect. So after a disconnect, the wrapped body never settles.
  */
 export function stopAfterDisconnect<Tx, Result>(
   body: (tx: Tx) => Promise<Result>,
@@ -19,8 +21,8 @@ export function stopAfterDisconnect<Tx, Result>(
       // A socket reports its error first, and closes in a later turn of the event loop.
       await nextTurn();
       await nextTurn();
-      // If postgres.js's begin() has already rejected, the connection is lost. A promise that never
-      // settles then prevents the ROLLBACK.
+      // `hasReturned`: postgres.js's begin() has ended while the body still ran, so the connection
+      // is lost.
       if (attempt?.hasReturned) await new Promise(() => undefined);
       throw error;
     });
@@ -53,18 +55,21 @@ const isQuery = (value: unknown): value is Query => value instanceof Promise && 
  * send it.
  */
 export function gateSql<Sql extends object>(sql: Sql, gate: Gate, { isLazy = true } = {}): Sql {
-  const watch = (query: unknown, file?: string): unknown => {
+  const gateIfQuery = (query: unknown, file?: string): unknown => {
     if (!isQuery(query)) return query;
     if (isLazy && isWrite(query.strings[0] ?? "")) gate.expectWrite();
     return gateQuery(query, gate, file);
   };
-  const gated = Object.assign((...args: unknown[]) => watch(callWith(sql, args)), sql);
+  const gated = Object.assign((...args: unknown[]) => gateIfQuery(callWith(sql, args)), sql);
+  // `intercept` replaces a method. Its callback gets the original method and the arguments.
   for (const name of ["unsafe", "batch"])
-    intercept(gated, name, (build, args) => watch(build(...args)));
+    intercept(gated, name, (build, args) => gateIfQuery(build(...args)));
   // sql.file() takes the path first.
-  intercept(gated, "file", (build, args) => watch(build(...args), args[0] as string));
+  intercept(gated, "file", (build, args) => gateIfQuery(build(...args), args[0] as string));
+  // These send at once. `gate.send` checks the call, starts it, and waits for its response.
   for (const name of ["notify", "rollback"])
     intercept(gated, name, (call, args) => gate.send(name, [], async () => call(...args)));
+  // sql.prepare() would end the transaction. `gate.admit` throws for this statement.
   intercept(gated, "prepare", () => gate.admit("prepare transaction ''"));
   for (const name of ["savepoint", "begin"]) {
     intercept(gated, name, (nest, args) => {

@@ -109,11 +109,16 @@ function toStatement(method: string, [first, ...values]: readonly unknown[]): St
 const isThenable = (value: unknown): value is PromiseLike<unknown> =>
   typeof asObject(value).then === "function";
 
-/** Prisma sends a query when it is awaited. */
+/**
+ * Passes one query through the gate. Prisma sends a query only when it is awaited, so this returns
+ * a proxy that waits for that. `gate.admit` checks a query. `gate.send` also starts it, and keeps
+ * the transaction open until it has ended.
+ */
 function gateQuery(query: unknown, [text, values]: Statement, gate: Gate): unknown {
   if (!isThenable(query)) return query;
+  // Lets the gate notice a write that is built, but never awaited.
   if (isWrite(text)) gate.expectWrite();
-  // An async method of an extension has already started.
+  // An async method of a Prisma extension returns a real promise, which has already started.
   if (query instanceof Promise) return gate.send(text, values, () => query);
   let sent: Promise<unknown> | undefined;
   return new Proxy(query, {
@@ -125,7 +130,7 @@ function gateQuery(query: unknown, [text, values]: Statement, gate: Gate): unkno
           sent ??= gate.send(text, values, () => target);
           return Reflect.apply(Reflect.get(sent, name), sent, args);
         }
-        // Another way to send it: in a list, or through a relation.
+        // Any other method can send the query too: in a list, or through a relation.
         gate.admit(text, values);
         return Reflect.apply(member, target, args);
       };

@@ -10,7 +10,7 @@
 //    each try, `transact` runs one transaction: the receipt, the app's function, and COMMIT.
 //
 // "The function" is the one that the app has passed to `transaction()`. To `settle` a slot is to
-// give it its outcome.
+// give it its outcome. `slot.isSqlDone` means that only the event's write in DynamoDB is left.
 
 import { parseThrownFacts } from "@todoke/core/base/error-facts";
 import { assertNotReturned, NotYet, RetryAfter } from "@todoke/core/base/errors";
@@ -113,6 +113,8 @@ export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions)
   return {
     commitSql: (groups, timeLeft) => commitSql({ ...instance, groups, timeLeft }),
     deleteOldNotifications: instance.cleaner.run,
+    // Tests each database that has had an outage, with an empty transaction. The result is
+    // undefined if there is none to test, and has no `error` if all of them work again.
     async recheckDatabases(timeLeft) {
       if (instance.unavailable.size === 0) return undefined;
       for (const database of instance.unavailable) {
@@ -227,11 +229,13 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
     const { failure, hasBegun } = result;
     const { thrown } = failure;
     switch (failure.kind) {
+      // Todoke has rolled back for its own reasons.
       case "repeat":
         continue;
       case "conflict":
         conflicts.set(slot, [...earlierConflicts, sql.describeError(failure.error)]);
         return;
+      // This event must wait, for example for a migration. Other events may succeed.
       case "waiting":
         return settleSlot({ ...createPostgresRetry(sql.describeError(failure.error)), thrown });
       case "unavailable":
@@ -385,8 +389,9 @@ async function transact(
   const request = { component, receipt, milliseconds, isolationLevel, warn: sql.warn };
   const failure = await database.transact(request, work);
 
-  // It is certain that nothing is committed if the function has not returned, because COMMIT
-  // follows it. A conflict at COMMIT is the server's response, so that is certain too.
+  // `sqlEnd` tells the caller whether the rows may be committed despite a failure. It is certain
+  // that nothing is committed if the function has not returned, because COMMIT follows it. A
+  // conflict at COMMIT is the server's response, so that is certain too.
   const isRolledBack = isInFunction || (failure?.kind === "conflict" && !hasReceipt);
   if (hasBegun) slot.sqlEnd = isRolledBack ? "rolled-back" : "unknown";
   if (failure?.kind === "unavailable") unavailable.add(database);

@@ -30,9 +30,10 @@ import {
  * @throws SendRefused unless `candidate` is a transaction of one of the five clients
  */
 export function createSenderTransaction(candidate: unknown): SenderTransaction {
+  // `begin` is SQL that some clients can send before the insert: see `BEGIN` below.
   const { query, begin = "" } = detectClient(candidate);
   /** Postgres's id of the app's transaction, once it is known. */
-  let transaction: string | undefined;
+  let transactionId: string | undefined;
   let canCommit = true;
 
   /**
@@ -41,13 +42,18 @@ export function createSenderTransaction(candidate: unknown): SenderTransaction {
    */
   async function insert(key: string, eventType: string): Promise<StampOrigin | undefined> {
     const rows = await query(
-      begin + buildInsertStamp(key, eventType, buildInTransactionCheck(transaction)),
+      begin + buildInsertStamp(key, eventType, buildInTransactionCheck(transactionId)),
     );
+    // The statement returns one text: the number of inserted rows, the transaction's id, the time
+    // and the table's identity.
     const text = String(Object.values(asObject(rows.at(-1)))[0]);
-    const [, count, id = "", at = "", identity = ""] = /^(\d) (\d+) (\S+) (.+)$/s.exec(text) ?? [];
-    if (count === undefined) throw new SendRefused(NO_TRANSACTION);
-    transaction ??= id;
-    return count === "1" ? { table: hashTableIdentity(identity), transaction: id, at } : undefined;
+    const [, insertedCount, id = "", at = "", identity = ""] =
+      /^(\d) (\d+) (\S+) (.+)$/s.exec(text) ?? [];
+    if (insertedCount === undefined) throw new SendRefused(NO_TRANSACTION);
+    transactionId ??= id;
+    return insertedCount === "1"
+      ? { table: hashTableIdentity(identity), transaction: id, at }
+      : undefined;
   }
 
   return {
@@ -71,7 +77,7 @@ export function createSenderTransaction(candidate: unknown): SenderTransaction {
     async abort(cause) {
       if (!canCommit) return;
       const code = cause instanceof SendRefused ? SEND_REFUSED : SEND_FAILED;
-      const statement = `do $$ begin if ${transaction === undefined ? "true" : buildInTransactionCheck(transaction)} then
+      const statement = `do $$ begin if ${transactionId === undefined ? "true" : buildInTransactionCheck(transactionId)} then
   raise 'send() has failed, so this transaction cannot commit' using errcode = '${code}'; end if; end $$`;
       // Suppose that the insert waits for a lock, and the client gives up on it. The insert still
       // runs. The abort then waits behind it in the client, which drops the abort after its own
@@ -88,10 +94,10 @@ export function createSenderTransaction(candidate: unknown): SenderTransaction {
  * first write, so a statement that runs alone has none at its start. A savepoint would show the
  * same, but most clients return no rows for two statements.
  *
- * @param transaction undefined for any
+ * @param transactionId undefined for any
  */
-const buildInTransactionCheck = (transaction: string | undefined): string =>
-  `txid_current_if_assigned() ${transaction === undefined ? "is not null" : `= ${transaction}`}`;
+const buildInTransactionCheck = (transactionId: string | undefined): string =>
+  `txid_current_if_assigned() ${transactionId === undefined ? "is not null" : `= ${transactionId}`}`;
 
 /**
  * The statement gives the transaction an id. It returns the number of inserted rows, that id, the
@@ -127,6 +133,10 @@ const ADVICE: Readonly<Record<string, string>> = {
  */
 const BEGIN = "savepoint todoke; release todoke; select txid_current(); ";
 
+/**
+ * Recognises the transaction of each client. The conditions with `!` rule out its pool or `db`,
+ * which has the same method for queries.
+ */
 function detectClient(candidate: unknown): { query: Query; begin?: string } {
   const tx = asObject(candidate);
   const hasMethod = (method: string) => typeof tx[method] === "function";

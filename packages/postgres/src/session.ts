@@ -10,12 +10,14 @@ const ACCESS_SETTINGS = ["role", "search_path"];
 
 /**
  * To restore a setting, Todoke needs its old value. So every transaction reads these at its start.
- * For any other setting, the first function that changes it runs twice. Prisma 8 sets DateStyle in
- * each transaction.
+ * If a function changes any other setting, its old value is unknown. Todoke then adds the name to
+ * those that it reads, rolls back, and runs the function again.
+ *
+ * `datestyle` is listed because Prisma 8 sets it in each transaction.
  */
 export const KNOWN_SETTINGS = [...ACCESS_SETTINGS, "datestyle"];
 
-const asRows = (settings: Settings, names: Iterable<string>): string => {
+const toKeyValueRowsSql = (settings: Settings, names: Iterable<string>): string => {
   const chosen = Object.fromEntries([...names].map((name) => [name, settings[name]]));
   return `json_each_text(${toSqlLiteral(JSON.stringify(chosen))}::json)`;
 };
@@ -35,7 +37,7 @@ export async function withOriginalAccess(
     parseFirstValue(
       await query(`with changed as (
   select key, current_setting(key) as before, set_config(key, value, true)
-  from ${asRows(settings, ACCESS_SETTINGS)} where value <> current_setting(key)
+  from ${toKeyValueRowsSql(settings, ACCESS_SETTINGS)} where value <> current_setting(key)
 ) select json_object_agg(key, before)::text as changed from changed`),
     );
   const changed = await switchTo(original);
@@ -54,9 +56,12 @@ exception when undefined_table or invalid_schema_name or object_in_use or insuff
 end $$`;
 
 /**
- * Makes what the function has changed for the session end with the transaction.
+ * Makes what the function has changed for the session end with the transaction. The gate has
+ * collected the names of the settings that it has set, and of its temporary tables.
  *
- * @returns whether it had changed something. A setting that it has set to its old value does not count.
+ * @param original the values from before the function
+ * @returns whether it had changed something. A setting that it has set to its old value does not
+ * count.
  */
 export async function restoreSession(
   query: Query,
@@ -70,7 +75,7 @@ export async function restoreSession(
   // is false for the session, and true for the transaction.
   const rows = await query(`with restored as (
   select key, value, current_setting(key, true) as own, set_config(key, value, false)
-  from ${asRows(original, settings)}
+  from ${toKeyValueRowsSql(original, settings)}
 ) select json_agg(json_build_array(value, set_config(key, own, true)))::text as pairs from restored`);
   const pairs = parseFirstValue<readonly [before: string | null, own: string][]>(rows);
   return temporaryTables.size > 0 || pairs.some(([before, own]) => before !== own);

@@ -1,6 +1,7 @@
 // Runs one SQL transaction for an event: inserts the receipt, calls the app's function, makes sure
 // that the commit is real, and classifies any failure. Each client library supplies a `Driver`.
 //
+// - `work` is the caller's code after the receipt's insert. It can run the app's function.
 // - The "gate" checks each query that the app's function sends through `tx` (see gate.ts).
 // - A "guarded pool" is a `pg` pool that Todoke watches (see pool.ts). Only with one is
 //   `attempt.connection` set, which shows the connection's last command and its last error.
@@ -118,6 +119,8 @@ export async function runTransaction<Tx>(
     await driver.transaction(async (tx) => {
       try {
         await runSteps(tx, transaction, abandoned);
+        // With `needsOwnCommit`, `runSteps` has committed. An error of the client's COMMIT then
+        // does not count.
         hasCommitted = driver.needsOwnCommit ?? false;
       } catch (error) {
         if (error instanceof Rollback) failure = error.failure;
@@ -158,7 +161,9 @@ async function runSteps<Tx>(
   // The function may change the role or the search path. Todoke's later writes to its own tables
   // use the earlier ones.
   const queryWithOriginalAccess = (text: string) => withOriginalAccess(query, start.settings, text);
-  const digest = await Promise.race([
+  // `work` returns a digest if the app's function has read more of its message. The receipt gets it
+  // below.
+  const newDigest = await Promise.race([
     work(
       start.existing ?? undefined,
       (writeRows) => runAppFunction(writeRows, tx, transaction),
@@ -178,8 +183,8 @@ async function runSteps<Tx>(
     for (const name of newNames) settingNames.add(name);
     throw new Rollback(NEW_SETTINGS);
   }
-  if (receipt && digest)
-    await queryWithOriginalAccess(buildUpdateDigest(component, receipt.eventId, digest));
+  if (receipt && newDigest)
+    await queryWithOriginalAccess(buildUpdateDigest(component, receipt.eventId, newDigest));
   gate.hasChangedSession = await restoreSession(query, start.settings, gate);
 
   // If the function has caught an SQL error, the transaction is aborted. Postgres then answers
@@ -190,6 +195,7 @@ async function runSteps<Tx>(
   const rows = await query(
     buildOpenCheck(start) + (driver.needsOwnCommit ? "; commit and chain" : ""),
   );
+  // The check returns no row if the transaction is no longer the one that inserted the receipt.
   if (rows.flat().length === 0) throw new Rollback(toMistakeFailure(mistakes.endedUnseen));
 }
 
@@ -262,13 +268,14 @@ async function classifyWriteError<Tx>(
   // The same holds for RetryAfter.
   if (error instanceof NotYet || error instanceof RetryAfter) return classifyDefinitionError(error);
   const failure = await findCause(error, tx, transaction);
-  // The function may catch a violated constraint, and throw its own refusal instead. If that
-  // refusal has the violation as its cause, the violation's reason stays, so that a missing parent
-  // row is still awaited. Otherwise the app's error gives the reason. A "rule" is a deliberate
-  // refusal of the rows, as opposed to a mistake in a statement.
+  // The function may catch an SQL error, such as a violated constraint, and throw its own refusal
+  // instead. That SQL error is the hidden failure. A "rule" is a deliberate refusal of the rows, as
+  // opposed to a mistake in a statement. `isRule` says that the thrown error is one.
   const isRule = isRefusalOfApp(error);
   const hiddenFailure =
     (isRule || error instanceof WriteRefused) && findHiddenFailure(transaction.attempt);
+  // The hidden failure was a rule too. If the thrown error has it as its cause, its reason stays,
+  // so that a missing parent row is still awaited. Otherwise the app's error gives the reason.
   if (failure.kind === "refused" && hiddenFailure && isEndedByRule(hiddenFailure))
     return findSqlError(error) ? { ...failure, isRule } : classifyDefinitionError(error);
   // The function may turn every error into GiveUp. A deadlock or an outage is still retried.
@@ -353,9 +360,11 @@ async function isBlocked<Tx>(
     Promise.race([finished, delay(milliseconds, false, { ref: false })]);
   if (await finishesIn(1_000)) return false;
   for (const silence of SILENCES_MILLISECONDS) {
-    const before = countSentBytes();
+    const bytesBefore = countSentBytes();
     if (await finishesIn(silence)) return false;
-    if (before === 0 || countSentBytes() !== before || attempt.phase === "ended") return false;
+    // With 0 bytes, no known socket has ever sent anything, so silence proves nothing.
+    if (bytesBefore === 0 || countSentBytes() !== bytesBefore || attempt.phase === "ended")
+      return false;
     const answered = driver.query(tx, PING).then(
       () => true,
       () => false,

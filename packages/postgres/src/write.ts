@@ -61,6 +61,7 @@ export function createSqlWrite<Result>(
     writeRows,
     isolationLevel,
     warnings: options && findUnknownOptions({ name: "transaction", callee }, options, OPTIONS),
+    // The same transaction, which rolls back with this error after its function has succeeded.
     endingWith: (error) => ({
       ...write,
       async writeRows(tx: never) {
@@ -69,6 +70,7 @@ export function createSqlWrite<Result>(
       },
     }),
     createSqlRecorder,
+    // A business write has this method to give its DynamoDB request. A SQL transaction has none.
     params() {
       throw new DefinitionFault("transaction() is not a DynamoDB write. Return it unchanged");
     },
