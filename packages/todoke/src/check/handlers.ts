@@ -37,8 +37,13 @@ export async function compareWithPublished(component: Answers, components: reado
   const checks = component.subscribers.flatMap(
     ({ subscription, answer }): Promise<Checked> | [] => {
       const handlers = answer?.allHandlers;
+      // Nothing can be compared unless the published types, the handlers and the filter are known.
+      // `isFilterDenied`: the role may not read the filter's types.
       if (definitions === undefined || !Array.isArray(handlers) || subscription.isFilterDenied)
         return [];
+      // `missed`: published types that the subscriber wants under an old or misspelled name.
+      // `notes`: other handlers whose type is never published, and types in its filter without a
+      // handler.
       const { missed, notes } = compareHandlers(
         { handlers, types: subscription.types },
         definitions,
@@ -67,6 +72,8 @@ function collectDefinitions(onTopic: readonly Answers[]): DefinedType[] | undefi
   const queues = onTopic.flatMap(({ subscribers }) =>
     subscribers.map(({ subscription }) => subscription.endpoint),
   );
+  // A subscriber that none of these components has made belongs to a component that has not
+  // answered. That component may publish on the topic too.
   const hasUnknownSubscriber = onTopic.some(({ otherQueues }) =>
     otherQueues.some((arn) => !queues.includes(arn)),
   );

@@ -27,7 +27,10 @@ const TIMEOUT_MILLISECONDS = 60_000;
 
 export interface Probed {
   readonly findings: Findings;
-  /** Undefined unless Todoke's handler has answered. Only the sweeper gives `checks`. */
+  /**
+   * Undefined unless Todoke's handler has answered. `reach` has the result of its try of each
+   * resource. Only the sweeper gives `checks`.
+   */
   readonly answer?: ProbeAnswer & { readonly checks?: readonly Check[] };
 }
 
@@ -38,9 +41,9 @@ export interface Probed {
  * permissions before it refuses that, so a missing permission may go unnoticed. A KMS key is never
  * tried.
  *
- * @param options.withRecord whether the probe has an invented SQS record, for a wrapper that fails
- * on an empty batch. It is only for the consumer. A subscriber can be any handler, and would act on
- * a record, so it keeps `never`.
+ * @param options.withRecord For the consumer, a boolean: whether the probe has an invented SQS
+ * record, for a wrapper that fails on an empty batch. For other functions, the default `never`: a
+ * subscriber can be any handler, and would take the record for a real message.
  */
 export async function probeFunction(
   name: string,
@@ -53,9 +56,9 @@ export async function probeFunction(
   const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
   const send = (probe: Probe) => sendProbe({ lambda, name }, { probe, withRecord, abortSignal });
   /**
-   * The consumer is always Todoke's handler. A subscriber may be any handler, so it gets the probe
-   * `identify`. Todoke's handler answers that by throwing `PROBE_REACHED`, which also passes a
-   * wrapper that drops the result.
+   * The consumer, whose `withRecord` is a boolean, is always Todoke's handler. A subscriber may be
+   * any handler, so it gets the probe `identify`. Todoke's handler answers that by throwing
+   * `PROBE_REACHED`, which also passes a wrapper that drops the result.
    */
   async function isTodokeHandler(): Promise<boolean> {
     if (withRecord !== "never") return true;
@@ -103,8 +106,8 @@ async function interpretProbeResult(
   }
   const answer: NonNullable<Probed["answer"]> = asObject(invoked.answer);
   const { reach, postgres } = answer;
-  // Todoke's handler answers with `reach`: its result for each resource. If that handler has run,
-  // and the answer has neither this nor a batch response, a wrapper has dropped it.
+  // If Todoke's handler has run, and the answer has neither `reach` nor a batch response, the app's
+  // wrapper around that handler has dropped its result.
   if (reach === undefined && !("batchItemFailures" in answer) && (await isTodokeHandler())) {
     return toResult(
       failure("Its wrapper drops the result, so Lambda deletes failed messages.", WRAPPER_REMEDY),
