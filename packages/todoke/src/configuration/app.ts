@@ -39,8 +39,9 @@ export async function resolveTables(
 }
 
 /**
- * The links of the tables whose names a deploy generates. A table with a transform that may set its
- * name is left out: it could have the name of its link.
+ * The links of the tables whose names a deploy generates. The local system warns if the app's code
+ * spells out such a name. A table with a transform that may set its name is left out: its name on
+ * AWS could equal that of its link.
  */
 function listGeneratedNames(declarations: Declarations): string[] {
   if (declarations.transforms.has("aws.dynamodb.Table")) return [];
@@ -89,12 +90,12 @@ async function resolveConcurrency(
   return isCount ? { maximumConcurrency: limit } : {};
 }
 
-type Reader = ReturnType<typeof createFunctionReader>;
+type FunctionReader = ReturnType<typeof createFunctionReader>;
 
 async function readComponent(
   component: Component,
   { root, stage, app, declarations }: Configuration,
-  { fail, readSettings, toReader }: Reader,
+  { fail, readSettings, toReader }: FunctionReader,
 ): Promise<LocalComponent> {
   const { args = {}, name: componentName, instance } = component.resource;
   const alerts = isPlain(args.alerts) ? args.alerts : undefined;
@@ -102,6 +103,8 @@ async function readComponent(
     alerts && findAlertsFault(alerts, (instance) => declarations.resources.get(instance)?.type);
   if (alertFault) fail(component.resource, alertFault);
 
+  // `toReader` gives the code and settings of a function that reads a queue. `OWN_LINKS` has the
+  // names of Todoke's links, which the app's links must not have.
   const consumer = {
     ...(await toReader(component.consumer, OWN_LINKS.consumer)),
     ...(await resolveConcurrency(args.maximumConcurrency, component.resource, declarations)),
@@ -113,7 +116,8 @@ async function readComponent(
   for (const [name, subscriber] of component.subscribers) {
     // A name that is used twice has a warning already.
     if (earlier.some((other) => other.subscribers.has(name))) continue;
-    // A text is the error message for invalid options.
+    // `given` has the options that the app passed to `subscribe`. If they are invalid, `delivery`
+    // is the error message.
     const delivery = parseDeliveryOptions(subscriber.given);
     subscribers[name] =
       typeof delivery === "string"
@@ -128,6 +132,7 @@ async function readComponent(
             ...delivery,
           };
   }
+  // The empty list says that the sweeper has none of the app's tables.
   const sweeper = await readSettings(component.sweeper.resource, [], OWN_LINKS.sweeper);
   const { copyFiles } = await resolveArgs(component.sweeper.resource, ["copyFiles"], declarations);
   await checkSettings(component, declarations);
@@ -189,6 +194,7 @@ export async function toApp(
   const { routes, unlinkedRoutes } = servesRoutes
     ? await readRoutes(declarations, {
         readCode,
+        // A route has no option `tables`, and none of Todoke's links.
         readSettings: (resource) => readSettings(resource, [], []),
       })
     : { routes: {}, unlinkedRoutes: [] };

@@ -59,13 +59,18 @@ const PRELOAD = /(^|\s)(-r|--require|--import|--(experimental-)?loader)\b/;
 
 export interface FunctionSettings extends Environment {
   readonly runtime: string | undefined;
+  /** The names of the linked Todoke components that run here. Their links are not in `environment`. */
   readonly linkedComponents: readonly string[];
   readonly linked: readonly Resource[];
 }
 
 /**
+ * Collects a function's variables from its `environment`, its links, the transforms of its Lambda
+ * function and `addEnvironment`. A later source overrides an earlier one.
+ *
  * @param tables the resources in the function's argument `tables`
  * @param ownLinks the names of the links that Todoke itself uses in this function
+ * @returns the settings. `late` lists the values in the variables that are unknown without AWS.
  */
 export async function resolveFunctionSettings(
   resource: Resource,
@@ -93,9 +98,9 @@ export async function resolveFunctionSettings(
   const values: Args = Object.assign({}, args.environment, ...links);
 
   const lambda = await transformLambda(resource, values, declarations);
-  const added = await outputs.resolve(addedVariables.get(instance) ?? []);
+  const fromAddEnvironment = await outputs.resolve(addedVariables.get(instance) ?? []);
   const { environment, late } = toEnvironment(
-    Object.assign(values, lambda.variables, ...[added].flat().filter(isPlain)),
+    Object.assign(values, lambda.variables, ...[fromAddEnvironment].flat().filter(isPlain)),
   );
   // Layers are in /opt. The process would not start without the file that it preloads.
   const { NODE_OPTIONS = "" } = environment;
@@ -116,7 +121,11 @@ export async function resolveFunctionSettings(
   };
 }
 
-/** Applies `transform.function` and `$transform(aws.lambda.Function, …)`. */
+/**
+ * Applies `transform.function` and `$transform(aws.lambda.Function, …)`. A transform changes the
+ * arguments of the Lambda function. Here it gets a stand-in for them, in which only the runtime and
+ * the variables are real. Those two are read back afterwards.
+ */
 async function transformLambda(
   { name, args = {} }: Resource,
   values: Args,

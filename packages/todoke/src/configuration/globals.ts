@@ -1,6 +1,6 @@
 // Replaces SST's globals (`sst`, `aws`, `$transform` and others), so that `sst.config.ts` runs
 // without AWS. Their constructors create nothing: they only add their arguments to the
-// declarations.
+// declarations, which are the record of what the configuration has declared.
 //
 // Each global is a stand-in in which any member exists. A member is known by its path, such as
 // `sst.aws.Queue`. `members` says what a path does, and each `new` ends in `declare`.
@@ -74,8 +74,9 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       whenResolved: outputs.whenResolved,
       warn: (text: string) => warn(text, undefined),
     };
-    // Notes whether a transform chooses the function's architecture, and lets it read arguments
-    // that are not set. The result makes those ordinary properties again.
+    // For one of Todoke's functions. Notes whether a transform chooses its architecture, and lets
+    // the transform read arguments that are not set. The returned function makes those ordinary
+    // properties again.
     const prepareForTransform = (functionName: string, functionArgs: Args) => {
       watchArchitecture(functionArgs, () => declarations.withChosenArchitecture.add(functionName));
       return provideMissingArgs(functionArgs, host);
@@ -84,8 +85,9 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     if (isOwn && path === "sst.aws.Function") restoreMissingArgs = prepareForTransform(name, args);
     if (isOwn && path === "sst.aws.CronV2")
       restoreMissingArgs = prepareForTransform(`${name}Handler`, asObject(args.function));
-    // One of Todoke's other resources, such as a queue. It already has `args.transform`, so a
-    // default that a `$transform` gives for that is lost, and gets a warning.
+    // A part is one of Todoke's other resources, such as a queue. Todoke has already set its
+    // `args.transform`. So if a `$transform` gives a default for that, the default is lost, and the
+    // app gets a warning.
     const isPart = isOwn && restoreMissingArgs === undefined;
     const checkLostDefault = isPart ? watchForLostDefault(name, args) : undefined;
     try {
@@ -113,6 +115,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     { isExisting = false, isOwn = false },
   ): Resource {
     const { type, name: givenName, args: callArgs } = parseConstructorCall(path, call);
+    // A stand-in that was put into the name has left the character `UNKNOWN_TEXT` there.
     const name = (typeof givenName === "string" ? givenName : "").replaceAll(UNKNOWN_TEXT, "");
     const givenArgs: Args | undefined = isExisting ? undefined : isPlain(callArgs) ? callArgs : {};
     const args = givenArgs && applyTransforms(path, name, givenArgs, isOwn);
@@ -123,6 +126,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       instance,
       args,
       givenArgs,
+      // Never thrown. Its stack shows where the resource is declared.
       at: new Error(),
       hasParent,
       isOwn,
@@ -158,6 +162,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     });
   }
 
+  /** The members that really work, by path. Every other member is a stand-in. */
   const realMembers: Args = {
     ...Object.fromEntries(
       Object.entries(outputs.functions).map(([name, outputFunction]) => [
@@ -173,6 +178,10 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       return createLinksOutput(links, toLinkVariables({ App: { name, stage } }), declarations);
     },
   };
+  /**
+   * The hooks of the stand-ins: `find` gives a real member, `create` runs for each `new` or `get`,
+   * and `prepare` runs when a class is first used.
+   */
   const members: Members = {
     find: (path) => realMembers[path],
     create: (path, instance, call, isExisting) => declare(path, instance, call, { isExisting }),

@@ -58,6 +58,8 @@ function replaceUnknowns(
   // The app has passed a whole resource where a value belongs.
   if (isStandIn(value)) return replaceUnknowns(new Unknown(), path, onLateValue);
   if (!(value instanceof Unknown)) return value;
+  // `template` has the parts from which the local system can make the value later, if it can.
+  // `isReported`: the user has already got a warning about the value.
   const { template, placeholder, isReported, json } = value.facts;
   // The variable is the JSON of a link, and only some of its properties are unknown.
   if (json !== undefined && path.length === 0) {

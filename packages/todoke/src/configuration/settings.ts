@@ -95,7 +95,9 @@ export async function checkSettings(
       name: resource?.name ?? "",
       isFifo: await resolve(planned?.fifoQueue),
       visibilitySeconds: Number(await resolve(planned?.visibilityTimeoutSeconds)),
+      // The queue's encryption key.
       key: await resolve(planned?.kmsMasterKeyId),
+      // No transform has replaced the dead-letter queue that the queue was declared with.
       keepsDeadLetterQueue:
         asObject(planned?.redrivePolicy).queue === asObject(resource?.givenArgs?.dlq).queue,
     };
@@ -148,6 +150,7 @@ export async function checkSettings(
     });
     const runtime = await resolve(planned?.runtime);
     if (typeof runtime === "string") warn(findRuntimeWarning(name, runtime, keepsRuntime));
+    // The app has chosen one in the function's arguments, or a transform has replaced the list.
     const hasAppChosenArchitecture =
       withChosenArchitecture.has(name) || planned?.architectures !== architectures;
     if (!hasAppChosenArchitecture && args.architecture === "arm64") {
@@ -155,6 +158,8 @@ export async function checkSettings(
     }
     const seconds = Number(await resolve(planned?.timeout));
     if (queue && seconds > queue.visibilitySeconds) {
+      // This throws only if the visibility timeout is too short for any function. Otherwise a
+      // deploy usually shortens the function's timeout to it, which is the warning's last argument.
       refuse(findVisibilityFault(name, queue.visibilitySeconds));
       warn(
         formatLongTimeoutWarning(name, seconds, queue.visibilitySeconds, queue.visibilitySeconds),
@@ -188,7 +193,8 @@ export async function checkSettings(
   if ((await resolve(planArgs(schedule, { state })?.state)) === "DISABLED")
     warn(formatScheduleWarning(schedule.name));
   // These are the component's tables, queues and topic. Planning one runs the `$transform`
-  // callbacks on it.
+  // callbacks on it. `warning` then says whether one of them has replaced the transform that the
+  // app gave to Todoke.
   for (const [part, transform] of component.partTransforms)
     if (planArgs(part, {})) warn(transform.warning());
 }

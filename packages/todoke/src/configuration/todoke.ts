@@ -84,12 +84,20 @@ export function declareTodoke(
       ...givenArgs,
       timeout: `${timeoutSeconds} seconds`,
     };
-    const watched = chainTransforms(
+    // The architecture always has a value here, so only watching the assignments shows whether the
+    // app's transform chooses one.
+    const watchingTransform = chainTransforms(
       (functionArgs: Args) => watchArchitecture(functionArgs, noteChosenArchitecture),
       transform,
     );
     try {
-      return withTransform<Args>(functionName, withDefaults, {}, watched, outputs.whenResolved);
+      return withTransform<Args>(
+        functionName,
+        withDefaults,
+        {},
+        watchingTransform,
+        outputs.whenResolved,
+      );
     } catch (error) {
       warn(`The transform of ${functionName} has failed, and is not applied here: ${error}`, error);
       return withDefaults;
@@ -117,8 +125,9 @@ export function declareTodoke(
     );
     const cron = { schedule: "rate(1 minute)", function: transformed };
     const schedule = declareOwn("CronV2", `${name}Sweeper`, cron, instance);
-    const changed = schedule.args?.function;
-    const functionArgs = { ...transformed, ...(isPlain(changed) && changed) };
+    // A `$transform` of the schedule may have changed the arguments of its function.
+    const argsFromSchedule = schedule.args?.function;
+    const functionArgs = { ...transformed, ...(isPlain(argsFromSchedule) && argsFromSchedule) };
     return {
       schedule,
       sweeper: {
@@ -141,6 +150,8 @@ export function declareTodoke(
     transform: unknown,
     parent?: object,
   ): object {
+    // `shown` wraps the app's transform of this part. It is what a `$transform` finds in the
+    // arguments, and it notices if one replaces it.
     const partTransform = createPartTransform(part, transform);
     const withPartTransform = {
       ...partArgs,
@@ -167,6 +178,7 @@ export function declareTodoke(
   const transform: Args = isPlain(args.transform) ? args.transform : {};
   const consumerArgs =
     typeof args.consumer === "string" ? { handler: args.consumer } : args.consumer;
+  // `anything` is a stand-in that accepts every use, and does nothing.
   const { router = { instance: anything } } = asObject(args.dashboard);
   const component: Component = {
     resource,
@@ -223,8 +235,8 @@ export function declareTodoke(
     const delivery = toDeliverySettings(typeof options === "string" ? {} : options);
     const declared = declareFunction(subscriber, subscriberArgs, delivery.timeoutSeconds);
     const transforms = asObject(subscriberArgs.transform);
-    // The queue is FIFO if the topic is, which `checkSettings` finds out later. Until then, `fifo`
-    // is the stand-in `anything`.
+    // The queue is FIFO if the topic is, which is not known yet. `checkSettings` finds that out
+    // later. Until then, `fifo` is a stand-in.
     const queueArgs = {
       fifo: anything,
       ...buildRetryArgs(delivery.visibilitySeconds, undelivered, delivery.maxAttempts),
@@ -234,6 +246,8 @@ export function declareTodoke(
     declarePart("Dynamo", toInboxLinkName(subscriber), subscriberInbox, transforms.inbox);
     return declared.resource.instance;
   });
+  // `Unknown` is a value that only AWS has. A function that links the component gets the
+  // placeholder instead: a URL at which no queue answers.
   const placeholder = { queue: `http://127.0.0.1:1/${name}-does-not-run` };
   return { properties: new Unknown({ placeholder }) };
 }

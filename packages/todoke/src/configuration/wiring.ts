@@ -27,7 +27,11 @@ function findFunctionName({ type, name, args }: Resource): string | undefined {
 }
 
 /**
- * Checks all components, also those that do not run here, because a deploy creates them all.
+ * SST builds each function in a folder that has only its name, so two functions with one name
+ * collide. This collects the names of Todoke's functions, and compares the app's functions with
+ * them. Then it checks the names of each subscriber's queue and inbox.
+ *
+ * It checks all components, also those that do not run here, because a deploy creates them all.
  *
  * @param root the folder of `sst.config.ts`
  */
@@ -35,13 +39,13 @@ export function warnOfEqualNames(declarations: Declarations, root: string): void
   const { resources, components, warn } = declarations;
   // `isOwn` is true for the resources that Todoke has created.
   const appResources = [...resources.values()].filter(({ isOwn }) => !isOwn);
-  /** For the folder of each of Todoke's functions, the name of its component or subscriber. */
+  /** For the build folder of each of Todoke's functions, the name of its component or subscriber. */
   const ownerByFolder = new Map<string, string>();
 
-  function reserve(name: string, owner: Resource): void {
-    const earlier = ownerByFolder.get(toBuildFolderKey(name, root));
+  function reserveBuildFolder(name: string, owner: Resource): void {
+    const earlierOwner = ownerByFolder.get(toBuildFolderKey(name, root));
     // Two components or two subscribers with one name have a warning already.
-    if (earlier !== undefined && earlier !== owner.name)
+    if (earlierOwner !== undefined && earlierOwner !== owner.name)
       warn(`${FAILS} ${formatRepeatedNameFault(name)}`, owner.at);
     ownerByFolder.set(toBuildFolderKey(name, root), owner.name);
   }
@@ -49,7 +53,7 @@ export function warnOfEqualNames(declarations: Declarations, root: string): void
   for (const { resource, subscribers } of components) {
     const { dashboard } = resource.args ?? {};
     for (const name of listFunctionNames(resource.name, dashboard !== false))
-      reserve(name, resource);
+      reserveBuildFolder(name, resource);
     const router = asObject(asObject(dashboard).router).instance;
     // A router finds a site by its name, so the app's site must not have that of the dashboard's
     // function.
@@ -59,7 +63,7 @@ export function warnOfEqualNames(declarations: Declarations, root: string): void
     );
     if (site) warn(`${FAILS} ${formatSharedRouteFault(site.name)}`, site.at);
     for (const { resource: subscriber } of subscribers.values())
-      reserve(subscriber.name, subscriber);
+      reserveBuildFolder(subscriber.name, subscriber);
   }
   for (const appResource of appResources) {
     const name = findFunctionName(appResource);
@@ -78,9 +82,9 @@ export function warnOfEqualNames(declarations: Declarations, root: string): void
 function warnOfQueueName({ name, at }: Resource, { components, warn }: Declarations): void {
   // Pulumi keeps the names of components with different kinds of parents apart.
   const topLevel = components.filter(({ resource }) => !resource.hasParent);
-  const isOfTopLevel = topLevel.some(({ subscribers }) => subscribers.has(name));
+  const subscribesToTopLevel = topLevel.some(({ subscribers }) => subscribers.has(name));
   if (
-    !isOfTopLevel ||
+    !subscribesToTopLevel ||
     !topLevel.some(({ resource }) => resource.name === name && !resource.args?.queue)
   )
     return;
@@ -120,13 +124,15 @@ export async function warnOfCycle(
   { resources, outputs, warn }: Declarations,
 ): Promise<void> {
   for (const { type, name, args, at } of resources.values()) {
-    // The consumer's late values that contain this function's URL.
+    // The consumer's late values that contain this function's URL. A `template` lists the parts of
+    // such a value, and the part for this URL has the source `route.NAME`.
     const urlUses = late.filter(({ template = [] }) =>
       template.some((part) => asObject(part).source === `route.${name}`),
     );
     if (type !== "sst.aws.Function" || urlUses.length === 0) continue;
     const { link, url } = asObject(await outputs.resolve({ link: args?.link, url: args?.url }));
-    // The URL of a function behind a router is that of the router.
+    // The URL of a function behind a router is that of the router. So the consumer waits for such a
+    // function only if it links it. The variable of a link starts with `LINK_PREFIX`.
     const consumerWaits =
       !asObject(url).router || urlUses.some(({ variable }) => variable.startsWith(LINK_PREFIX));
     if (!consumerWaits || ![link].flat().includes(component.instance)) continue;
