@@ -57,9 +57,9 @@ export function parsePrintedTables(text: string, headerLines: number): PrintedTa
     const display = expanded.text.startsWith("***") ? "mysql's vertical" : "psql's expanded";
     throw new LineFault(expanded.line, `this is ${display} display. ${EXPORT_AGAIN}`);
   }
-  const filled = lines.filter((line) => !isBlank(line.text));
-  const hasRule = filled.slice(0, headerLines).some((line) => RULE.test(line.text));
-  if (!hasRule && !FOOTER.test(filled.at(-1)?.text ?? "")) return undefined;
+  const nonBlankLines = lines.filter((line) => !isBlank(line.text));
+  const hasRule = nonBlankLines.slice(0, headerLines).some((line) => RULE.test(line.text));
+  if (!hasRule && !FOOTER.test(nonBlankLines.at(-1)?.text ?? "")) return undefined;
   const error = lines.find((line) => ERROR.test(line.text));
   if (error)
     throw new LineFault(
@@ -86,15 +86,20 @@ export function parsePrintedTables(text: string, headerLines: number): PrintedTa
     tables.push(...sectionTables);
     section = [];
   }
-  const last = parseSection(section, false);
-  // psql can be told to print no footers. But then no table has one.
-  if (tables.length > 0 && last.length > 0 && !RULE.test(section.at(-1)?.text ?? "")) {
+  const tablesWithoutFooter = parseSection(section, false);
+  // psql can be told to print no footers, but then no table has one. Here an earlier table had a
+  // footer. So the last one needs one too, unless it ends with the border of its frame.
+  if (
+    tables.length > 0 &&
+    tablesWithoutFooter.length > 0 &&
+    !RULE.test(section.at(-1)?.text ?? "")
+  ) {
     throw new LineFault(
       section.at(-1)?.line ?? 1,
       `the last table ends without a footer, so it may be cut off. ${EXPORT_AGAIN}`,
     );
   }
-  return [...tables, ...last];
+  return [...tables, ...tablesWithoutFooter];
 }
 
 /** For psql's `linestyle unicode`. U+2500 to U+256C are the characters that draw boxes. */
@@ -137,8 +142,8 @@ function parseSection(lines: readonly Line[], hasFooter: boolean): PrintedTable[
   // If the header is indented, each row is too. So a line such as `COMMIT` is no id.
   const isIndented = header.text.startsWith(" ");
   const rows = lines.slice(ruleIndex + 1).filter(({ text }) => !(isIndented && isChatter(text)));
-  const second = rows.find(({ text }) => RULE.test(text));
-  if (second) throw createOutsideTableFault(second);
+  const secondRule = rows.find(({ text }) => RULE.test(text));
+  if (secondRule) throw createOutsideTableFault(secondRule);
   return [toTable(header, rows)];
 }
 
@@ -149,11 +154,14 @@ function parseSection(lines: readonly Line[], hasFooter: boolean): PrintedTable[
 function parseFramedTables(lines: readonly Line[], firstRule: number): PrintedTable[] {
   assertTitle(lines.slice(0, firstRule));
   const tables: PrintedTable[] = [];
-  /** For the table that is being read: the lines after each of its rules. */
+  /**
+   * For the table that is being read: the lines after each of its rules. A whole table is `[header,
+   * rows, []]`, or `[rows, []]` without a header. The empty part follows its last border.
+   */
   let parts: Line[][] = [];
   const closeTable = () => {
     const [top = [], body] = parts.slice(0, -1);
-    // One line alone is a header whose rows are missing.
+    // A single line is taken as a header, also if no rows follow it.
     const hasHeader = top.length === 1;
     if (parts.length > 3 || (body && !hasHeader))
       throw createOutsideTableFault(top[0] ?? lines[firstRule]);
@@ -169,6 +177,7 @@ function parseFramedTables(lines: readonly Line[], firstRule: number): PrintedTa
     } else if (line.text.trim().startsWith("|")) parts.at(-1)?.push(line);
     else if (!isChatter(line.text)) throw createOutsideTableFault(line);
   }
+  // The table is cut off if it has only its first border, or if a line follows its last rule.
   const lineWithoutBorder = parts.length < 2 ? lines.at(-1) : parts.at(-1)?.at(-1);
   if (lineWithoutBorder) {
     throw new LineFault(
