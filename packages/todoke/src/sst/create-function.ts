@@ -55,6 +55,7 @@ export const noteChosenArchitecture = (name: string): void => void withChosenArc
 const watchArchitectureChoice = (name: string, args: Args): void =>
   watchArchitecture(args, () => noteChosenArchitecture(name));
 
+/** Lets the code in args/, which does not know SST, combine values that are outputs. */
 const whenResolved: WhenResolved = (both, combine) => $output(both).apply(combine);
 
 /** Applies `transform.consumer`, `transform.sweeper` or `transform.api`. */
@@ -80,12 +81,14 @@ export function createFunction(
 ): sst.aws.Function {
   const args = deepCopy(original);
   watchArchitectureChoice(name, args);
-  // During the transforms, a missing argument is undefined for code that tests it, and empty for
-  // other code. Afterwards it is an ordinary property again.
+  // The app's `$transform` may read an argument that the app has not given. `args.link ??= […]`
+  // needs undefined there, and `args.environment.STAGE = "a"` needs an object. `provideMissingArgs`
+  // gives each the value that it needs, until `restorePlainArgs` is called.
   const restorePlainArgs = provideMissingArgs(args, { whenResolved, warn });
   // Which of Todoke's links are variables, and which go into the file that SST puts beside the
   // code.
   let placed: PlacedVariables | undefined;
+  // The callback runs in the constructor below, after each `$transform` of the app.
   afterGlobalTransforms(sst.aws.Function, args, () => {
     restorePlainArgs();
     placed = placeVariables(name, needs, args);
@@ -101,6 +104,7 @@ export function createFunction(
     const fitted = placed?.fit(lambda) ?? lambda;
     return withUsableRuntime(name, needs.complete?.(fitted) ?? fitted, needs.keepsRuntime);
   });
+  // If the callback above has not run by now, this version of SST has skipped it.
   created.nodes.function.apply(() => {
     if (isCorrected) return;
     warnOfSstMismatch(
@@ -117,6 +121,8 @@ export function createScheduledFunction(
   opts: Opts,
   needs: Needs,
 ): $util.Output<sst.aws.Function> {
+  // The schedule needs the function's ARN, but the function is created later, as its child. So the
+  // ARN comes from a promise.
   let resolveCreated = (_: sst.aws.Function): void => {};
   const created = new Promise<sst.aws.Function>((resolve) => {
     resolveCreated = resolve;
@@ -161,6 +167,8 @@ function withNeeds(name: string, args: Args, needs: Needs, placed: PlacedVariabl
       esbuild: { ...esbuild, define: { ...define, ...esbuild?.define } },
     };
   });
+  // `addArgs` joins lists and merges objects. The order is: Todoke's needs, the app's arguments,
+  // and `lastTransform`. Todoke's variables come from `placed`, because some may have become links.
   const neededArgs = addArgs({ ...needs, environment: undefined }, placed, whenResolved);
   const added = addArgs(neededArgs, { ...args, link }, whenResolved);
   return { ...addArgs(added, { transform: needs.lastTransform }, whenResolved), nodejs };

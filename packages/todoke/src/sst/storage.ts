@@ -35,9 +35,14 @@ const REPLACING_ARGS =
 
 /** What Todoke sets around the app's transform. */
 interface OwnTransforms<Inner> {
-  /** A `$transform` that replaces the app's transform replaces these too. */
+  /**
+   * They apply before the app's transform. A `$transform` that replaces that transform replaces
+   * these too.
+   */
   readonly defaults?: Partial<Inner>;
+  /** Runs before the app's transform, or before what a `$transform` has put in its place. */
   readonly first?: Transform<Inner>;
+  /** Runs after it. */
   readonly after?: Transform<Inner>;
 }
 
@@ -55,11 +60,12 @@ function setTransform<Args extends { transform?: object }, Inner extends object>
   { defaults, first, after }: OwnTransforms<Inner> = {},
 ): void {
   const appTransform = createPartTransform(name, transform, defaults);
-  const last: Transform<Inner> = (_, opts) => {
+  const warnAndKeepResource: Transform<Inner> = (_, opts) => {
     warn(appTransform.warning());
-    // A `$transform` may copy the properties of the app's transform, instead of calling it. A stage
-    // that 0.6 has deployed has its resources without these copied arguments. Those that would
-    // replace a resource are ignored, so that the stage keeps it.
+    // A `$transform` may copy the properties of the app's transform, instead of calling it. Under
+    // Todoke 0.6 the copied arguments did not reach the resource, so a stage that it has deployed
+    // lacks them. Now they do, and some would replace the resource. Pulumi is told to ignore those,
+    // so that the stage keeps it.
     const ignored = appTransform.copied().filter((argument) => REPLACING_ARGS.test(argument));
     if (ignored.length > 0) opts.ignoreChanges = [...(opts.ignoreChanges ?? []), ...ignored];
   };
@@ -69,7 +75,12 @@ function setTransform<Args extends { transform?: object }, Inner extends object>
   afterGlobalTransforms(component, args, () => {
     warn(checkLostDefault());
     args.transform = {
-      [key]: inOrder<Inner>(first, Reflect.get(args.transform ?? {}, key), after, last),
+      [key]: inOrder<Inner>(
+        first,
+        Reflect.get(args.transform ?? {}, key),
+        after,
+        warnAndKeepResource,
+      ),
     };
   });
 }
@@ -88,6 +99,10 @@ interface QueuePlan {
   readonly key: unknown;
 }
 
+/**
+ * The plan of each queue, by its SST component. `createQueue` stores it, and the checks below read
+ * it.
+ */
 const plans = new WeakMap<object, QueuePlan>();
 
 export function createQueue(
@@ -97,31 +112,35 @@ export function createQueue(
 ): sst.aws.Queue {
   const args: sst.aws.QueueArgs = { ...queueArgs };
   const givenDeadLetterQueue = asObject(queueArgs.dlq).queue;
-  // `transformLast` changes the provider's queue after each `$transform`, using an internal of
-  // Pulumi. If that is missing, this stays false, and `after` sets the tags instead.
-  let canCompleteLast = false;
+  // An SST queue creates the AWS provider's queue, which a `$transform` of the app can change too.
+  // `first` registers a callback with `transformLast`, which runs after that. The callback stores
+  // the plan, and sets the tags.
+  // `transformLast` needs an internal of Pulumi. If that is missing, this stays false, and `after`
+  // sets the tags instead.
+  let hasLastTransform = false;
   const first: Transform<aws.sqs.QueueArgs> = (sqsArgs, { parent }) => {
     sqsArgs.messageRetentionSeconds = daysToSeconds(limits.queueRetentionDays);
     // SQS's own default, but the provider's is 256 KiB.
     sqsArgs.maxMessageSize = limits.queueMessageBytes;
     const { fifoQueue, redrivePolicy } = sqsArgs;
-    canCompleteLast = transformLast<aws.sqs.QueueArgs>(parent, "aws:sqs/queue:Queue", (queue) => {
+    hasLastTransform = transformLast<aws.sqs.QueueArgs>(parent, "aws:sqs/queue:Queue", (queue) => {
       const keepsType = args.fifo === queueArgs.fifo && queue.fifoQueue === fifoQueue;
       const keepsTarget =
         asObject(args.dlq).queue === givenDeadLetterQueue && queue.redrivePolicy === redrivePolicy;
       if (parent)
         plans.set(parent, { isAsGiven: keepsType && keepsTarget, key: queue.kmsMasterKeyId });
       parent?.urn.apply(() => checkTransformedTypes(name, queue));
-      return completeQueue(queue, tags);
+      return withTagsAndOneEncryption(queue, tags);
     });
   };
   const after: Transform<aws.sqs.QueueArgs> = (queue) => {
     encryptByDefault(queue);
     // The permissions of the sweeper and the API depend on the tags.
-    if (!canCompleteLast) queue.tags = completeQueue(queue, tags).tags;
+    if (!hasLastTransform) queue.tags = withTagsAndOneEncryption(queue, tags).tags;
   };
   setTransform(sst.aws.Queue, name, args, "queue", transform, { first, after });
   const created = new sst.aws.Queue(name, args, withProtection(getPartOptions(name)));
+  // Without a plan, the callback of `transformLast` has not run.
   if (!plans.has(created)) {
     plans.set(created, { isAsGiven: false, key: undefined });
     warnOfSstMismatch(
@@ -140,7 +159,7 @@ function encryptByDefault(queue: aws.sqs.QueueArgs): void {
   if (queue.kmsMasterKeyId === undefined) queue.sqsManagedSseEnabled ??= true;
 }
 
-function completeQueue(
+function withTagsAndOneEncryption(
   transformed: aws.sqs.QueueArgs,
   tags: QueueOptions["tags"],
 ): aws.sqs.QueueArgs {
@@ -151,7 +170,10 @@ function completeQueue(
   return queue;
 }
 
-/** For the cases that `checkQueueTypes` cannot know beforehand. */
+/**
+ * Refuses a queue whose dead-letter queue has the other type (FIFO or standard), after all
+ * transforms. It covers the cases that `checkQueueTypes` cannot know beforehand.
+ */
 function checkTransformedTypes(name: string, queue: aws.sqs.QueueArgs): void {
   $output({ isFifo: queue.fifoQueue, policy: queue.redrivePolicy }).apply(({ isFifo, policy }) => {
     const target: string | undefined = JSON.parse(policy || "{}").deadLetterTargetArn;
@@ -170,6 +192,8 @@ export function checkQueueTypes(
   preflight: Preflight,
 ): void {
   const both = [queue, deadLetterQueue];
+  // A transform may have changed a type, so the given ones prove nothing. That case is left to
+  // `checkTransformedTypes`.
   if (both.some(([checked]) => plans.get(checked)?.isAsGiven === false)) return;
   const types = $output(both.map(([, isFifo]) => isFifo));
   preflight.refuse(

@@ -146,7 +146,8 @@ export class Todoke extends $util.ComponentResource {
     const inputs = {};
     super(Todoke.__pulumiType, name, inputs, preflight.hold({ ...opts, transformations }));
     if (Object.keys(inputs).length > 0) warn(`${name}: ${TRANSFORM_OF_COMPONENT}`);
-    // Lets a subscriber, which is a child of this component, link the component.
+    // Pulumi makes a link to a component wait for all its children. A subscriber is one of them, so
+    // without this it could not link its own component.
     removeDependenciesOfUrn(this);
 
     const { fifo = false, quickRetries = true, dashboard = {}, onCall = [] } = args;
@@ -170,11 +171,12 @@ export class Todoke extends $util.ComponentResource {
       quickRetries,
       subscriptions: this.subscriptions,
     });
-    // The list is read late, when the app has called `subscribe`.
+    // The app calls `subscribe` after this constructor. So the list is read late: when the
+    // consumer's ARN is known.
     const subscribers = consumer.function.arn.apply(() => this.subscriberStorage);
-    const operated = { storage, consumer, subscribers };
-    const api = dashboard ? createApi(component, operated, dashboard) : undefined;
-    const sweeper = createSweeper(component, operated, { dashboardUrl: api?.url, hasOnCall });
+    const operatedParts = { storage, consumer, subscribers };
+    const api = dashboard ? createApi(component, operatedParts, dashboard) : undefined;
+    const sweeper = createSweeper(component, operatedParts, { dashboardUrl: api?.url, hasOnCall });
     preflight.refuse(findSkippedTransform());
 
     this.component = receiptScope;
@@ -230,6 +232,7 @@ export class Todoke extends $util.ComponentResource {
    */
   subscribe<Use extends string = "call">(
     name: string,
+    // With `InCall`, a call may also pass undefined for optional arguments.
     args: TodokeSubscriberArgs<InCall<NoInfer<Use>, undefined>>,
   ): sst.aws.Function {
     const options = checkSubscriber(name, args);
