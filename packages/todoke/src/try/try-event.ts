@@ -95,7 +95,7 @@ export interface TriedNotification {
 
 /**
  * The type of an event's notification. It includes null only if one of the definitions may have no
- * notification.
+ * notification. `Body & null` is null for such a definition, and `never` for the others.
  */
 type NotificationOf<Event extends EventType> =
   | TriedNotification
@@ -305,23 +305,26 @@ async function recordEvent(
   if (content.kind === "ignored") return { outcome: "ignored" };
   if (content.kind === "refused") {
     // A refused event is a duplicate after all, if an earlier one with its id and content is
-    // recorded.
+    // recorded. `identified` is set if the refused event's id is known.
     const { identified } = content;
     const first = findEarlier(identified?.eventId);
-    const duplicate =
+    const lookup =
       first &&
       identified &&
       (await context.recorder.findDuplicates([identified], context.timeLeft))[0];
-    if (!duplicate || duplicate.kind === "given-back" || duplicate.kind === "refused")
+    // It is no duplicate if its id is new, the lookup has failed, or the id has other content.
+    if (!lookup || lookup.kind === "given-back" || lookup.kind === "refused")
       return toRefusedEvent(content);
-    return { ...first, outcome: duplicate.kind === "superseded" ? "superseded" : "duplicate" };
+    return { ...first, outcome: lookup.kind === "superseded" ? "superseded" : "duplicate" };
   }
   if (content.kind === "given-back") throw new Error(content.error);
 
   const { eventId, eventType } = content.event;
+  // `unloaded`: the definition has a `load()`, which has not run yet.
   const valid = content.kind === "unloaded" ? tolerateMissingTables(content) : content;
   const entry = toEntry({ ...received, content: valid });
-  // It sets `entry.outcome`. The last argument would store dead letters.
+  // Runs the consumer's loop on one group of one event, which sets `entry.outcome`. The last
+  // argument would store dead letters.
   await recordAll([[entry]], context, async () => undefined);
   // Nothing stores a dead letter here, and a valid event is not ignored.
   const outcome = entry.outcome as RecordOutcome;

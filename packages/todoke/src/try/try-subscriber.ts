@@ -98,6 +98,8 @@ export interface SubscriberTrial {
  */
 export async function trySubscriber<
   Events extends readonly EventType[],
+  // For `InCall` and `OrInCall`: a call may pass more than the types that apps derive from this
+  // signature.
   Use extends string = "call",
 >(
   subscriber:
@@ -117,7 +119,8 @@ export async function trySubscriber<
   if (subscriberOptions === undefined) {
     throw new TypeError("Pass the result of createSubscriber without a wrapper, or its options.");
   }
-  // Cancels the warning that the subscriber has no name and no inbox, which a test does not need.
+  // A handler from `createSubscriber` that has no name and no inbox warns when the process exits. A
+  // test needs neither, so this cancels the warning.
   optionsOfHandlers.get(subscriber)?.onTried?.();
   const call = { name: "trySubscriber", callee: trySubscriber };
   const { warn, warnings } = collectWarnings([
@@ -155,12 +158,18 @@ export async function trySubscriber<
       };
       // A test has its own timeout, so this time never runs out.
       const timeLeft = () => limits.consumerTimeoutSeconds * 1_000;
-      const reader = { ...inbox, name: subscriberOptions.name ?? "test", warn, sendEvents };
-      const result = await handleNotification(asReceived(notification), handler, timeLeft, reader, {
-        messageId: `message-${delivery}`,
-        attempt,
-        moveToUndelivered: async () => undefined,
-      });
+      const testSubscriber = { ...inbox, name: subscriberOptions.name ?? "test", warn, sendEvents };
+      const result = await handleNotification(
+        asReceived(notification),
+        handler,
+        timeLeft,
+        testSubscriber,
+        {
+          messageId: `message-${delivery}`,
+          attempt,
+          moveToUndelivered: async () => undefined,
+        },
+      );
       // After any other result, the next delivery is a new message.
       attempt = result.kind === "given-back" ? attempt + 1 : 1;
       outcome = "error" in result ? "failed" : result.kind;
@@ -193,7 +202,8 @@ async function createInbox({ dynamodb, tableKeys, prepareRecorder }: TestTables)
     sleep,
     random: Math.random,
   };
-  // Receipts in Postgres outlive this call. A new name keeps calls independent.
+  // For rows in Postgres. Receipts there outlive this call, so a new component name keeps calls
+  // independent. `claimed`: the claim has already shown that DynamoDB does not know the event.
   const sql = { ...inbox, component: `trySubscriber/${randomUUID()}`, claimed: true };
   return { ...inbox, recorder: await prepareRecorder(withSql(createRecorder(inbox), sql)) };
 }
