@@ -4,8 +4,13 @@
 //
 // The evidence has snapshots of the stage: `beforeActions` from before the operator acted, and
 // `end`. `hasSettled` is false if messages or pending rows were left when the time was over. A
-// fault has "struck" an event if it has really happened. The table of all lines is at the end of
-// this file.
+// fault has "struck" an event if it has really happened. The stage has two components, one standard
+// and one FIFO. `waits` has the run's time limits. A metric is a string if CloudWatch could not be
+// read.
+//
+// A verdict is "failed" if there are `violations`, "not tried" if `untried` lists something that
+// the test needed and that did not happen, and otherwise "held". `unlessLate` turns "failed" into
+// "not tried" if the run has not settled. The table of all lines is at the end of this file.
 import { asObject } from "@todoke/core/base/object";
 import type { Invocation } from "./app/note.ts";
 import {
@@ -196,10 +201,15 @@ function judgeRedelivery(evidence: Evidence): Verdict {
   const lost = invocations.flatMap(({ reader, deliveries, startedAt, failed: ids }, index) => {
     const later = invocations.slice(index + 1).filter((invocation) => invocation.reader === reader);
     // After a kill, there is no answer, and every message has failed.
-    return deliveries
-      .filter(({ messageId }) => startedAt <= lastJudgedStart && (ids?.includes(messageId) ?? true))
-      .filter(({ messageId }) => !later.some((invocation) => hasMessage(invocation, messageId)))
-      .map(({ eventId }) => eventId);
+    return (
+      deliveries
+        // `ids` are the messages that the invocation has reported as failed.
+        .filter(
+          ({ messageId }) => startedAt <= lastJudgedStart && (ids?.includes(messageId) ?? true),
+        )
+        .filter(({ messageId }) => !later.some((invocation) => hasMessage(invocation, messageId)))
+        .map(({ eventId }) => eventId)
+    );
   });
   return decideVerdict({
     violations: [formatFinding("not delivered again", lost)],
@@ -229,13 +239,14 @@ function judgeFilterTypes(evidence: Evidence): Verdict {
   const wronglyPassed = planned.filter(
     (event) => !filteredTypes.includes(event.type) && hasPassedFilter(evidence, event),
   );
-  // This event is sent last. If its type has passed before, the filter was not in effect then.
-  const last = plan.resent.find(({ component }) => component === "standard");
+  // The filter should drop this event, which is among the last that are sent. If it was dropped,
+  // but earlier events of its type have passed, the filter was not yet in effect for those.
+  const lateEvent = plan.resent.find(({ component }) => component === "standard");
   const wasFilterLate =
-    last !== undefined &&
-    wronglyPassed.some(({ type }) => type === last.type) &&
-    isPublished(evidence, last) &&
-    !hasPassedFilter(evidence, last);
+    lateEvent !== undefined &&
+    wronglyPassed.some(({ type }) => type === lateEvent.type) &&
+    isPublished(evidence, lateEvent) &&
+    !hasPassedFilter(evidence, lateEvent);
   if (wasFilterLate) return notTried(`other types have passed, but only at first. ${FILTER_DELAY}`);
   const fate = findFateInFilter(evidence, types.picked);
   return decideVerdict({

@@ -52,14 +52,15 @@ const KILLS = [
 ] as const;
 const OUTAGES = ["dynamodb-down", "sns-down", "throw"] as const;
 
+/** `forged` is a webhook call with a wrong signature. It is not in `planned`. */
 const everyEvent = [...planned, plan.forged];
 const refused = planned.filter(({ refusal }) => refusal);
 /** The refused events that the proof never redrives. */
 const invalid = refused.filter(({ fault }) => fault !== "give-up");
 
 /**
- * The `wide` event has the largest guard that Todoke allows. If DynamoDB refuses it, that says
- * nothing about the events around it.
+ * The `wide` event reads a row with the most attributes that `get` accepts, to see whether DynamoDB
+ * takes so large a guard. If DynamoDB refuses it, that says nothing about the events around it.
  */
 const ordinary = valid.filter(({ type }) => type !== types.wide);
 
@@ -82,6 +83,7 @@ function judgeOneEffect(evidence: Evidence): Verdict {
     );
   const repeated = valid.filter((event) => listDeliveries(event).length > 1);
   const killed = listEventsStruckBy(evidence, "die-after-commit", "die-after-publish");
+  // Each event without a message group also adds 1 to one shared row.
   const total = end.rows.get(keys.total)?.n ?? 0;
   const counted = planned.filter((event) => !event.group && timesWritten(end, event) > 0).length;
   return decideVerdict({
@@ -93,6 +95,7 @@ function judgeOneEffect(evidence: Evidence): Verdict {
       formatFinding(
         "handled more than once",
         planned.filter(
+          // `FILTERED` is a second subscriber, which has a filter.
           (event) => timesHandled(end, event) > 1 || timesHandled(end, event, FILTERED) > 1,
         ),
       ),
@@ -151,7 +154,7 @@ const CLOCK_MILLISECONDS = 100;
 
 function judgeFewDuplicates(evidence: Evidence): Verdict {
   const { beforeActions: snapshot } = evidence;
-  const cutOff = listEventsWithFault("sns-down");
+  const cutOffFromSns = listEventsWithFault("sns-down");
   function computeMaxCopies(event: PlannedEvent): number {
     const invocations = findInvocations(snapshot, event);
     // An invocation can cause a copy if it overlaps the one before, was killed, or lost its calls
@@ -159,7 +162,7 @@ function judgeFewDuplicates(evidence: Evidence): Verdict {
     const causesOfCopies = invocations.filter((invocation, index) => {
       const { endedAt = 0 } = invocations[index - 1] ?? {};
       const overlaps = invocation.startedAt < endedAt + CLOCK_MILLISECONDS;
-      return overlaps || invocation.endedAt === undefined || hasAnyEvent(invocation, cutOff);
+      return overlaps || invocation.endedAt === undefined || hasAnyEvent(invocation, cutOffFromSns);
     });
     // After a kill, the sweeper and the redelivery can both publish.
     return 1 + 2 * causesOfCopies.length;
@@ -167,7 +170,7 @@ function judgeFewDuplicates(evidence: Evidence): Verdict {
   // A failure to mark a row as sent also causes a duplicate. Another line of the report judges
   // that, so only marked rows count here.
   const marked = planned.filter(({ id }) => snapshot.inbox.get(id)?.status === "sent");
-  const repeated = marked.filter(
+  const redeliveredWithoutCause = marked.filter(
     (event) =>
       computeMaxCopies(event) === 1 &&
       findDeliveredCopies(snapshot, event).size > 0 &&
@@ -182,8 +185,10 @@ function judgeFewDuplicates(evidence: Evidence): Verdict {
         ),
       ),
     ],
-    untried: [repeated.length === 0 && "no event was delivered twice without an overlap"],
-    held: `${repeated.length} events were delivered again later, and not published again`,
+    untried: [
+      redeliveredWithoutCause.length === 0 && "no event was delivered twice without an overlap",
+    ],
+    held: `${redeliveredWithoutCause.length} events were delivered again later, and not published again`,
   });
 }
 
@@ -193,7 +198,8 @@ function judgeIsolation(evidence: Evidence): Verdict {
     valid.filter(({ group }) => group !== undefined),
     ({ group = "" }) => group,
   );
-  // An event that is missing or repeated belongs to another guarantee.
+  // `writer` is the consumer or a subscriber. It appends each event's id to one row per group. Only
+  // their order is compared: an event that is missing or repeated belongs to another guarantee.
   const isInOrder = (writer: string, group: string, events: readonly PlannedEvent[]) => {
     const ids = new Set(snapshot.rows.get(keys.order(writer, group))?.ids);
     const sent = events.map(({ id }) => id);
@@ -204,9 +210,9 @@ function judgeIsolation(evidence: Evidence): Verdict {
   };
   const findDisorderedGroups = (writer: string) =>
     [...groups].flatMap(([group, events]) => (isInOrder(writer, group, events) ? [] : group));
-  // The followers must wait for a disrupted event before them. One that was not applied tests
-  // nothing.
-  const unlisted = plan.followers.filter(({ id, group = "" }) =>
+  // A follower comes after a disrupted event in its FIFO group, and must wait for it. A follower
+  // that was not applied tests nothing.
+  const unappliedFollowers = plan.followers.filter(({ id, group = "" }) =>
     [CONSUMER, subscriberOf.fifo].some(
       (writer) => !snapshot.rows.get(keys.order(writer, group))?.ids?.includes(id),
     ),
@@ -227,11 +233,12 @@ function judgeIsolation(evidence: Evidence): Verdict {
     violations: [
       formatFinding("written out of order", findDisorderedGroups(CONSUMER)),
       formatFinding("handled out of order", findDisorderedGroups(subscriberOf.fifo)),
+      // If work was still waiting when the time was over, they may only be late.
       evidence.hasSettled && blocked,
     ],
     untried: [
       describeMissingFaults(evidence, ...KILLS, ...OUTAGES, "condition-fails"),
-      formatFinding("no place in the order", unlisted),
+      formatFinding("no place in the order", unappliedFollowers),
       blocked,
     ],
     held: `${groups.size} FIFO groups kept their order through kills, errors and invalid events`,
@@ -277,8 +284,9 @@ function judgePayloadExpiry({ end, hasTtl }: Evidence): Verdict {
   const wrong = sent.filter(
     ({ ttl = 0, sent_at = "" }) => !(Math.abs(ttl - Date.parse(sent_at) / 1_000 - retention) < 60),
   );
-  const tooFull = [...end.receipts].filter(
-    ([, names]) => names.includes("ttl") || names.includes("notification"),
+  const receiptsWithTtlOrPayload = [...end.receipts].filter(
+    ([, attributeNames]) =>
+      attributeNames.includes("ttl") || attributeNames.includes("notification"),
   );
   return decideVerdict({
     violations: [
@@ -289,7 +297,7 @@ function judgePayloadExpiry({ end, hasTtl }: Evidence): Verdict {
       ),
       formatFinding(
         "the receipt has a TTL or a payload",
-        tooFull.map(([id]) => id),
+        receiptsWithTtlOrPayload.map(([id]) => id),
       ),
     ],
     untried: [sent.length === 0 && "no event was sent"],

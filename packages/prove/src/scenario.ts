@@ -175,9 +175,13 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
   }
 
   /**
-   * Sends orders for `steadySeconds`. A subscriber answers each with a follow-up, its "label". To
-   * test Lambda's loop detection, enough batches must hold both orders and labels, so the sending
-   * continues until they have. A slow stage has fewer such batches.
+   * Sends orders for at least `steadySeconds`, to test that Lambda does not take steady traffic for
+   * a loop. A subscriber answers each order with a follow-up, its "label", which can share a batch
+   * with a later order. If labels inherited Lambda's count of invocations, each such batch would
+   * raise it.
+   *
+   * The sending continues until that count would be beyond Lambda's limit
+   * (`computeInheritedCount`). A slow stage has fewer shared batches, and takes longer.
    */
   async function sendOrders(): Promise<void> {
     const sends: Promise<void>[] = [];
@@ -338,6 +342,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     const evidence = {
       history: earlier,
       beforeActions,
+      // A scan can see half of a transaction, so this repeats until two snapshots agree.
       end: await takeStillSnapshot(recordSnapshot),
       hasSettled: hasSettled && hasSettledAgain,
       webhook,
