@@ -64,6 +64,8 @@ export async function runOnce(
   { deliveries, snsDownSeconds, crash }: Flags,
   progress: Progress,
 ): Promise<Summary> {
+  // `target` is the component that gets the messages. `components` has all that run, itself
+  // included.
   const systems = target.components;
   const undeliveredBefore = await Promise.all(systems.map(countUndelivered));
   const started = performance.now();
@@ -105,11 +107,11 @@ export async function runOnce(
   // queue. The sweeper stores it as a dead letter.
   for (const { hasStoppedChain, sweeper } of systems) if (hasStoppedChain()) await sweeper.run();
   const seconds = Math.round((performance.now() - started) / 10) / 100;
-  const accounts = await Promise.all(parts.map(({ ledger }) => ledger.close()));
+  const countsOfParts = await Promise.all(parts.map(({ ledger }) => ledger.close()));
   const { configurationError } = target.settings.app;
   return {
     sent: messagesWithCopies.length,
-    ...addAccounts(accounts),
+    ...addAccounts(countsOfParts),
     undelivered: sum(await Promise.all(systems.map(countUndelivered))) - sum(undeliveredBefore),
     crashes: sum(systems.map(({ killed }) => killed)),
     awsCalls: target.gateway.counts(isConsumer),
@@ -146,6 +148,7 @@ interface Backlog {
   readonly part: Part;
 }
 
+/** `underWay` is above 0 while Lambda is still running a batch. */
 const isConsuming = (system: System): boolean =>
   countMessagesInQueue(system, system.messaging.events) + system.consumer.underWay > 0;
 
@@ -154,6 +157,7 @@ function readQueues({ parts }: Pick<Watch, "parts">) {
   const subscribers = parts
     .flatMap((part) => {
       const { notifications, subscriberQueues } = part.system.messaging;
+      // `notifications` is the local system's own queue, which gets each notification to count it.
       return Object.entries({ "of the local system": notifications, ...subscriberQueues }).map(
         ([name, queue]): Backlog => ({
           name,
@@ -191,7 +195,9 @@ async function waitForConsumer(
   for (;;) {
     const { subscribers, consuming } = readQueues({ parts: senders });
     if (!isConsuming(system) && subscribers.length + consuming.length === 0) return;
+    // `true` is `isBusy`. It affects only `idleSeconds`, which is not used here.
     if (watch.stalled(readQueues(watch).state, true).seconds > CONSUMER_STALL_SECONDS) return;
+    // If only delayed events are left, this moves the clock to the first of them.
     await skipDelay(system);
     watch.progress(describeQueues(watch));
     await wait(50);
@@ -222,9 +228,12 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
     if (areEventsDone && subscribers.every(cannotStart))
       throw new Stuck(subscribers.map(explainSubscriber).join("\n"));
 
+    // A subscriber is busy while it runs, and shortly after it has found a notification claimed by
+    // another delivery, because that notification will be delivered again.
     const isBusy =
       subscribers.some(({ name, part }) => part.system.subscribers[name]?.underWay) ||
       parts.some(({ ledger }) => performance.now() - ledger.claimSeenAt < CLAIM_RETRY_MILLISECONDS);
+    // A change in the number of pending events counts as progress too.
     const { seconds, idleSeconds } = watch.stalled(state + (pending || ""), isBusy);
     // The claim of a killed subscriber lasts for its timeout, and the next attempt as long again.
     const mayStillFinish = (backlog: Backlog) =>
