@@ -32,10 +32,10 @@ export async function servePglite(pglite: PGlite, port = 0): Promise<EmbeddedPos
   };
 
   const connections = new Map<Socket, Promise<unknown>>();
-  let count = 0;
+  let connectionCount = 0;
   const server = createServer({ noDelay: true }, (socket) => {
-    count += 1;
-    const serving = serve(socket, `${count}_`, pglite, takeTurn)
+    connectionCount += 1;
+    const serving = serve(socket, `${connectionCount}_`, pglite, takeTurn)
       // A killed client resets its connection.
       .catch(() => undefined)
       .finally(() => connections.delete(socket.destroy()));
@@ -94,21 +94,28 @@ async function serve(
   }
 }
 
-/** Splits the stream into messages, and declines encryption. */
+/**
+ * Splits the stream into messages, and declines encryption.
+ *
+ * A message is a type byte, a length of four bytes, and a body. A connection's first messages have
+ * no type byte, and their body starts with a code. It marks a request for encryption, a request to
+ * cancel a query, or the start-up message, which has the protocol's version there.
+ */
 async function* readMessages(socket: Socket): AsyncGenerator<Buffer> {
-  let rest = Buffer.alloc(0);
-  // Messages have a type byte only after the start-up message.
-  let typeBytes = 0;
+  let unread = Buffer.alloc(0);
+  // 0 until the start-up message has arrived, and then 1.
+  let typeByteCount = 0;
   for await (const chunk of socket) {
-    rest = Buffer.concat([rest, chunk]);
-    while (rest.length >= typeBytes + 4) {
-      const length = typeBytes + rest.readUInt32BE(typeBytes);
-      if (length < 5 || (typeBytes === 0 && length > 10_000)) return;
-      if (rest.length < length) break;
-      const message = rest.subarray(0, length);
-      rest = rest.subarray(length);
-      if (typeBytes === 1 || message.readUInt16BE(4) === PROTOCOL_VERSION) {
-        typeBytes = 1;
+    unread = Buffer.concat([unread, chunk]);
+    while (unread.length >= typeByteCount + 4) {
+      const length = typeByteCount + unread.readUInt32BE(typeByteCount);
+      // The length is impossible, or too large for a first message. Returning ends the connection.
+      if (length < 5 || (typeByteCount === 0 && length > 10_000)) return;
+      if (unread.length < length) break;
+      const message = unread.subarray(0, length);
+      unread = unread.subarray(length);
+      if (typeByteCount === 1 || message.readUInt16BE(4) === PROTOCOL_VERSION) {
+        typeByteCount = 1;
         yield message;
       } else if (message.readUInt32BE(4) === CANCEL_REQUEST) return;
       // It asks for encryption, and "N" declines.
@@ -125,7 +132,10 @@ function encode(type: string, body: string): Buffer {
   return message;
 }
 
-/** What precedes the name of a prepared statement in Parse, Bind, Describe and Close. */
+/**
+ * Matches what precedes the name of a prepared statement in the body of Parse, Bind, Describe and
+ * Close. A name ends with a zero byte, so `(?!\0)` leaves out the unnamed statement.
+ */
 const BEFORE_NAME: Readonly<Record<string, RegExp>> = {
   P: /^(?!\0)/,
   B: /^[^\0]*\0(?!\0)/,
