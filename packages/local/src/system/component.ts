@@ -66,6 +66,7 @@ export interface Shared {
   readonly log: FunctionLog;
   readonly cloudWatchUrl: string;
   readonly businessTables: Tables;
+  /** The app has several components. */
   readonly hasSeveral: boolean;
   /**
    * Registers something that has started, so that it stops with the system, in reverse order of
@@ -115,11 +116,12 @@ export async function prepareComponent(parts: ComponentParts, shared: Shared) {
     settings.onMismatch?.(line),
   );
   log.onStart(handlers.onStart);
+  // The Lambda API starts before the functions. `start` fills in these two afterwards.
   const deployed: LocalFunction[] = [];
-  const consumer = Promise.withResolvers<EventSource>();
+  const consumerSource = Promise.withResolvers<EventSource>();
   const lambdaApi = own(
     await startLambdaApi({
-      eventSource: consumer.promise,
+      eventSource: consumerSource.promise,
       functions: () => deployed,
       pausedFile: state.path(names.pausedFile),
       clock: clock.now,
@@ -141,7 +143,7 @@ export async function prepareComponent(parts: ComponentParts, shared: Shared) {
     onBundled: handlers.onDeploy,
     async start(functions: Functions) {
       const started = await startFunctions(parts, shared, { functions, lambdaApi, deployed });
-      consumer.resolve(started.consumer);
+      consumerSource.resolve(started.consumer);
       return {
         ...parts,
         ...watchComponent(parts, shared, functions),
@@ -212,6 +214,8 @@ async function startFunctions(
         batchSize,
         batchWindowSeconds: limits.batchWindowSeconds,
         redeliverySeconds: settings.redeliverySeconds,
+        // A pause that the function has set itself is kept, and not replaced by
+        // `redeliverySeconds`.
         hasOwnPause: ({ receiptHandle }) =>
           settings.quickRetries &&
           messaging.findHidden(queue, receiptHandle)?.changedSeconds() !== undefined,
@@ -229,10 +233,11 @@ async function startFunctions(
             stoppedChains.stop(messages, retries.maxAttempts, name, chain);
           },
         },
-        // The functions' clock can be moved ahead of SQS's. A move must not count as latency, so a
-        // message's sent time moves with the clock. The exception is a subscriber's standard queue,
-        // where only the sent time shows the age of a retrying notification. If that time moved
-        // too, the notification would look missed.
+        // Converts a message's sent time from SQS's clock to the functions' clock, which the
+        // sandbox can move ahead. A move while the message waits must not count as latency, so the
+        // sent time gets the whole offset. On a subscriber's standard queue, it gets only the
+        // offset from the time of sending. There, only the sent time shows the age of a retrying
+        // notification, which would otherwise look missed.
         toFunctionTime: (sentAt) =>
           isConsumer || component.fifo ? sentAt + clock.aheadMilliseconds : clock.timeOf(sentAt),
         startPaused: isConsumer && lambdaApi.isPaused,
@@ -258,10 +263,11 @@ async function startFunctions(
       },
       retries,
       variables.subscriber(name, retries),
-      // Runs before failed messages are redelivered. SQS must not redeliver a copy of a
-      // notification while the same claim still blocks it, because that would use up an attempt. So
-      // this waits for the running batches. If the invocation has not returned, it also releases
-      // the claims that no process owns.
+      // Runs before failed messages are redelivered. A message can fail because another delivery of
+      // its notification has the claim. A redelivery while that claim lasts would use up an
+      // attempt, so this waits for the running batches. An invocation that has not returned may
+      // have left its claims behind. So in that case, this also releases the claims that no process
+      // owns.
       ({ kind }, runningHaveEnded) =>
         kind === "returned"
           ? runningHaveEnded()
@@ -360,6 +366,10 @@ function watchComponent(
   };
 }
 
+/**
+ * After the clock has moved ahead, shortens the delays and pauses of a queue's messages by that
+ * time.
+ */
 function shortenWaits(
   { messaging }: LocalAws,
   { queue, source, retries }: QueueReader,
@@ -367,10 +377,10 @@ function shortenWaits(
 ): void {
   messaging.shortenDelays(queue, seconds * 1_000);
   for (const message of messaging.hiddenIn(queue)) {
-    // A running function keeps its message. That function still has the clock's old time, so the
-    // move also covers the pause that it will set.
-    const running = source.batchOf(message.receiptHandle);
-    if (running) void running.then(() => passTime(message, seconds, retries));
+    // A running function keeps its message, and still has the clock's old time. If it sets a pause,
+    // that pause must be shortened too. So this waits for the end of its batch.
+    const runningBatch = source.batchOf(message.receiptHandle);
+    if (runningBatch) void runningBatch.then(() => passTime(message, seconds, retries));
     else passTime(message, seconds, retries);
   }
 }

@@ -185,6 +185,10 @@ function watchWrites(system: System) {
   const types = new Map<string, unknown>();
   const writtenTwice = new Set<string>();
   const handledTwice = new Set<string>();
+  /**
+   * A key for each subscriber's receipt and each event's row that was written, to notice a second
+   * write.
+   */
   const written = new Set<string>();
   const tokens = new Set<unknown>();
   onAccepted(system, (call) => {
@@ -243,7 +247,8 @@ function watchDeliveries(system: System) {
     const sent = operation === "SendMessage" ? [response] : asRecords(response.Successful);
     for (const { MessageId } of sent) messages.set(String(MessageId), []);
     if (isSubscriber(caller)) deliveries.sentBySubscribers += sent.length;
-    // A consumer can send too, for example in `load`.
+    // A consumer can send too, for example in `load`. "local" is the local system's own client. A
+    // send by any other caller counts as a redrive.
     else if (caller !== "local" && !isConsumer(caller)) deliveries.redriven += sent.length;
   });
   system.onOutcome((line) => {
@@ -296,18 +301,20 @@ function addOutcome(messages: Messages, line: EventOutcome): void {
 
 /** Counts the messages that left the queue although an event is neither processed nor a dead letter. */
 function countLostMessages(messages: Messages, deadLetters: readonly StoredDeadLetter[]): number {
-  const stored = new Set(
+  // Each dead letter can be found by its message's id alone, or together with its event's id.
+  const deadLetterKeys = new Set(
     deadLetters.flatMap(({ messageIds, eventId }) =>
       messageIds.flatMap((id) => [id, `${id} ${eventId}`]),
     ),
   );
   return [...messages].filter(([id, outcomes]) => {
     const isUnfinished = outcomes.length === 0 || outcomes.some(isRetry);
-    if (isUnfinished) return !stored.has(id);
+    if (isUnfinished) return !deadLetterKeys.has(id);
+    // These outcomes claim that a dead letter is stored. For "rolled-back", it is a discarded one.
     return outcomes.some(
       ({ outcome, event_id }) =>
         ["dead-lettered", "rolled-back"].includes(outcome) &&
-        !stored.has(event_id ? `${id} ${event_id}` : id),
+        !deadLetterKeys.has(event_id ? `${id} ${event_id}` : id),
     );
   }).length;
 }

@@ -209,7 +209,8 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     createProcess: functions.createRouteProcess,
     log: (name, line) => log.write(line, toRouteFunctionName(name)),
   });
-  // No request may arrive while the database stops.
+  // The routes are registered a second time, because the last entry stops first. No request may
+  // arrive while the database stops.
   own(routes);
 
   const started = cleanup.move();
@@ -273,7 +274,7 @@ async function prepareTables(
   const todokeTables = listComponentTables(app, earlierRuns.owners);
   const needed = { ...app.tables, ...listSubscriberInboxes(app) };
   await createTables(clients.dynamodb, { ...todokeTables, ...needed }, onProblem);
-  /** These have their link's name. */
+  /** The tables that are named after their link: the app's, and the subscribers' inboxes. */
   const linked = { ...(await createOtherTables(aws, app, onProblem)), ...needed };
   const tables = { ...todokeTables, ...linked };
   await earlierRuns.catchUp(aws, onProblem);
@@ -404,14 +405,14 @@ function checkAndWatch(
   functions: Functions,
 ): void {
   // With `watch` and `onMismatch`, all subscribers are checked now. Otherwise only those with
-  // `types` are, and `--once` checks the others at its end. A check starts the subscriber. Scripts
-  // read the log of `--once`, and a running subscriber could log the first event before the
-  // consumer does.
+  // `types` are, and `--once` checks the others at its end.
+  // Those wait because a check starts the subscriber. A running subscriber could log the first
+  // event before the consumer does, and scripts read the log of `--once`.
   const checkAtStart = () => {
     for (const { component, checkHandlers } of running) {
       const names = Object.keys(component.subscribers);
-      const filtered = names.filter((name) => component.subscribers[name]?.types);
-      void checkHandlers(settings.watch && settings.onMismatch ? names : filtered);
+      const namesWithTypes = names.filter((name) => component.subscribers[name]?.types);
+      void checkHandlers(settings.watch && settings.onMismatch ? names : namesWithTypes);
     }
   };
   checkAtStart();
