@@ -67,6 +67,10 @@ export async function* measureCosts({
     const outcome = await system.consumer.pool.invoke({ Records });
     if (outcome.kind !== "returned") throw new Error(`The consumer ${outcome.kind}`);
   };
+  /**
+   * Prices the invocations that a million events need. `eventCount` and `seconds` are those of one
+   * invocation.
+   */
   const buildPerMillionRow = (
     name: string,
     counted: Counted,
@@ -79,13 +83,19 @@ export async function* measureCosts({
       sqsCalls: 3,
       readUnits: eventCount,
     });
+  // The first invocation, with its cold start, is not counted.
   await consume(1);
   const single = await countCalls(system, () => consume(1));
   const batch = await countCalls(system, () => consume(limits.batchSize));
-  // The case "one event, every second" starts with one event's share of the counters' writes, of
-  // which each takes one unit. The calls of one invocation are added, except those on Ops.
-  const share = await countCounterWritesPerEvent();
-  const steady = { ...createEmptyCounts(), calls: share, writeUnits: share };
+  // The case "one event, every second" has two parts. `steady` starts with one event's share of the
+  // counters' writes, of which each takes one unit. `countCalls` then adds the calls of one
+  // invocation to it, once, and leaves out those on Ops.
+  const counterWritesPerEvent = await countCounterWritesPerEvent();
+  const steady = {
+    ...createEmptyCounts(),
+    calls: counterWritesPerEvent,
+    writeUnits: counterWritesPerEvent,
+  };
   await countCalls(system, () => consume(1), 1, steady, isOnOps);
   yield buildCostTable("one invocation", "dollars per million events", [
     buildPerMillionRow("ten events", batch, limits.batchSize, SECONDS.batch),
@@ -100,6 +110,10 @@ export async function* measureCosts({
   // The query of a list reads on until its page is full, so store enough events to fill a page.
   await consume(100);
   const recent = new Date(system.clock.now() + 1).toISOString();
+  /**
+   * @param polls the requests of one minute, by path. `RECENT` in a path stands for a time some
+   * seconds ago.
+   */
   const measurePolls = async (name: string, polls: Readonly<Record<string, number>>) => {
     const total = createEmptyCounts();
     for (const [path, times] of Object.entries(polls)) {
