@@ -67,7 +67,11 @@ interface Plan {
   readonly key: string;
   readonly before: Row | undefined;
   readonly returnsOld: boolean;
-  /** DynamoDB names an item whose key is missing. For an empty key it refuses the whole request. */
+  /**
+   * An update's key is an empty string. DynamoDB then refuses the whole transaction. If a key is
+   * missing instead, `key` is "", and DynamoDB cancels the transaction with a `ValidationError` for
+   * that item.
+   */
   readonly isEmpty: boolean;
   /** Whether the write's condition is true. */
   readonly holds: boolean;
@@ -107,11 +111,11 @@ export class Store {
     for (const [index, keys] of Object.entries(table.globalIndexes ?? {})) {
       const [hashKey, rangeKey] = [String(keys.hashKey), String(keys.rangeKey)];
       if ([hashKey, rangeKey].every((part) => before?.[part]?.S === row?.[part]?.S)) continue;
-      const listed = [...listKeyNames(table), hashKey, rangeKey];
+      const projectedKeyNames = [...listKeyNames(table), hashKey, rangeKey];
       // Sparse: a row without the index's keys is not in it.
       const items = [...rows.values()]
         .filter((indexedRow) => indexedRow[hashKey] && indexedRow[rangeKey])
-        .map((indexedRow) => pick(indexedRow, listed))
+        .map((indexedRow) => pick(indexedRow, projectedKeyNames))
         .sort((a, b) => (toText(a[rangeKey]) < toText(b[rangeKey]) ? -1 : 1));
       views.set(index, [
         ...(views.get(index) ?? []).slice(1 - MAX_INDEX_VIEWS),
@@ -189,6 +193,7 @@ export class Store {
     if (!(command instanceof QueryCommand)) return [0];
     const { TableName = "", IndexName = "" } = command.input;
     const views = this.#stored(TableName).views.get(IndexName) ?? [];
+    // Each view that was created within the longest lag allows a read of the view before it.
     const maxLag = views.filter(
       ({ since }, at) => at > 0 && since >= now - MAX_LAG_MILLISECONDS,
     ).length;
@@ -247,6 +252,7 @@ export class Store {
     const matching = listed.filter(matches(input.KeyConditionExpression));
     if (input.ScanIndexForward === false) matching.reverse();
     const start = ExclusiveStartKey && formatKey(table, ExclusiveStartKey);
+    // The page starts after the start key. Without one, `findIndex` gives -1, so it starts at 0.
     const page = matching
       .slice(1 + matching.findIndex((item) => formatKey(table, item) === start))
       .slice(0, Limit);
@@ -292,6 +298,10 @@ export class Store {
     return plans.map((plan) => this.#apply(plan, now));
   }
 
+  /**
+   * Finds the table and the row of a write. `own` is the item of a Put, or the key of another
+   * write.
+   */
   #locate({ Put, Update, Delete, ConditionCheck }: TransactWriteItem) {
     const write = Put ?? Update ?? Delete ?? ConditionCheck;
     const itemOrKey: Row = Put?.Item ?? Update?.Key ?? Delete?.Key ?? ConditionCheck?.Key ?? {};

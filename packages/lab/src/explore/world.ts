@@ -144,6 +144,8 @@ export class World extends State {
     timeoutMilliseconds: number = limits.callTimeoutMilliseconds,
   ): Promise<unknown> {
     return new Promise((resolve, reject) => {
+      // `isCrashing`: the process has read a message that crashes it. Its calls are dropped, and
+      // `#settle` kills it.
       if (process.state !== "running" || process.isCrashing) return;
       const until = this.now + timeoutMilliseconds;
       process.calls.push({ process, service, command, until, resolve, reject, isUnderWay: false });
@@ -306,6 +308,9 @@ export class World extends State {
   #kill(process: Process, describe: () => string): void {
     process.state = "killed";
     process.endedAt = this.step;
+    // For the judge: `lastFaultAt` is the number of the last failed call, and a kill counts as
+    // later than all calls. A kill also counts as a storage fault, unless a message has crashed the
+    // process.
     process.lastFaultAt = Number.POSITIVE_INFINITY;
     process.hadStorageFault ||= !process.isCrashing;
     process.calls.length = 0;

@@ -1,5 +1,5 @@
 // The explorer's checks of dead letters: why each was stored, how it was closed, and the order of
-// redrives.
+// redrives. `by` is the simulated process that has made the write.
 import { limits } from "@todoke/core/base/limits";
 import { unpackMessage } from "@todoke/core/dead-letters/items";
 import { WAIT_SECONDS } from "../../domain.ts";
@@ -54,17 +54,19 @@ function checkNewDeadLetter(judge: Judge, { pk, message_id, source_message_id }:
   return deadLetter;
 }
 
+/** Checks that the consumer was right to refuse these events, and that the row explains why. */
 function checkReason(judge: Judge, { originId, events }: DeadLetter, row: Row, by: Process): void {
   const reason = `${row.reason?.S}: ${row.detail?.S}`;
   if (row.reason?.S === "rolled_back") for (const event of events) checkDropped(judge, event);
   const isCrash = row.reason?.S === "ended_process";
+  // `ended_process` is right if the consumer can have counted enough crashes of the message.
   if (isCrash && countPossibleCrashes(judge, row.last_message_id?.S ?? "", by) >= limits.maxCrashes)
     return;
   // A message that crashes the consumer is refused as a whole. Otherwise each event stands alone.
-  const valid = events.filter(
+  const wronglyRefused = events.filter(
     (event) => !judge.mayBeRefused(event) && !hasWaited(judge, event, row, by),
   );
-  if (valid.length > 0 && !events.some(({ kind }) => kind === "crashing")) {
+  if (wronglyRefused.length > 0 && !events.some(({ kind }) => kind === "crashing")) {
     const guarantee =
       // `lastFaultAt` is 0 if the process was not killed, and none of its calls failed.
       isCrash || by.lastFaultAt > 0
@@ -95,19 +97,25 @@ function hasWaited(judge: Judge, event: SentEvent, row: Row, by: Process): boole
 }
 
 /**
- * Counts the processes that look like crashes of this message: they died, could not clear their
- * count, or were still running when it was read. Another message of the batch may cause one crash.
+ * The most crashes that the consumer `by` can rightly have counted for this message. Each process
+ * counts a crash in advance, and clears it if it survives. The count can remain if:
+ *
+ * - the process was killed, or a call to DynamoDB failed (`hadStorageFault`);
+ * - it ran at the same time as another process, which could read the count before it was cleared;
+ * - it crashed on a message (`isCrashing`). That can be another message of the batch, so all such
+ * crashes together count as one.
  */
 function countPossibleCrashes(judge: Judge, messageId: string, by: Process): number {
-  const counted = judge.crashCounters.get(messageId) ?? [];
-  const uncleared = counted.filter(
+  const countingProcesses = judge.crashCounters.get(messageId) ?? [];
+  const uncleared = countingProcesses.filter(
     (process) =>
       process.hadStorageFault ||
-      (!process.isCrashing && [...counted, by].some((other) => runsOverlap(process, other))),
+      (!process.isCrashing &&
+        [...countingProcesses, by].some((other) => runsOverlap(process, other))),
   );
   return (
     uncleared.length +
-    Number(counted.some((process) => process.isCrashing && !process.hadStorageFault))
+    Number(countingProcesses.some((process) => process.isCrashing && !process.hadStorageFault))
   );
 }
 
@@ -117,6 +125,7 @@ function checkClosing(judge: Judge, deadLetter: DeadLetter, row: Row): void {
   const isSelected = judge.actions
     .values()
     .some((action) => action.kind === "discard" && action.ids?.includes(id));
+  // The consumer itself discards the dead letter of an event whose transaction was rolled back.
   if (status?.S === "discarded" && !isSelected && reason?.S !== "rolled_back")
     judge.violate("no loss", `${id} was discarded, but no operator selected it`);
   if (status?.S !== "resolved") return;
@@ -149,13 +158,14 @@ export function checkRedriveOrder(judge: Judge, sent: Message, id: string): void
   const rows = judge.state.deadLetterRows();
   const ownRow = rows.get(id);
   for (const [otherId, { job, message_group_id, position }] of queue.fifo ? rows : []) {
-    // The outcome `moved` means that the same job has taken the other dead letter too.
+    // `job` is the job that has taken a row. Its outcome `moved` means that it redrives the row.
     const isEarlier =
       job?.M?.id?.S === ownRow?.job?.M?.id?.S &&
       job?.M?.outcome?.S === "moved" &&
       message_group_id?.S === sent.group &&
       (position?.S ?? "") < (ownRow?.position?.S ?? "");
     const originId = judge.deadLetters.get(otherId)?.originId;
+    // A redrive keeps the `originId`. Without such a message, the earlier row was not sent yet.
     if (isEarlier && !queue.messages.some((message) => message.originId === originId)) {
       judge.violate("isolation", `${id} was redriven before ${otherId} of its message group`);
     }

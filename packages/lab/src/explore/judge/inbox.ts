@@ -1,4 +1,5 @@
-// The explorer's checks of inbox rows: pending, stopped or sent.
+// The explorer's checks of inbox rows: pending, stopped or sent. A `recording` is what the judge
+// has seen of one recorded event. An event is "silent" if it has no notification.
 import { isDeepStrictEqual } from "node:util";
 import { limits } from "@todoke/core/base/limits";
 import { shardOf, stoppedPartition } from "@todoke/core/inbox/row";
@@ -25,6 +26,7 @@ export function checkInboxRows(judge: Judge, changes: readonly Change[], by: Pro
     else if (after.status?.S === "sent") checkSent(judge, change);
     else if (after.status?.S === "pending") checkPending(judge, change);
     else judge.violate("one direction", `${key} has the status ${after.status?.S}`);
+    // A process raises `attempts` when it claims the row for a publish attempt.
     if (Number(after.attempts?.N) > Number(before?.attempts?.N)) recording.claimedBy.add(by);
   }
 }
@@ -63,12 +65,13 @@ function checkStopped(judge: Judge, { key, after, recording }: RowChange): void 
   if (!after.last_error || !after.parked_at)
     judge.violate("always findable", `${key} is stopped without a reason`);
   if (recording.isRefusedPermanently) return;
-  // The judge counts the attempts that may be held against the row. An outage of SNS adds none.
+  // The judge counts the attempts that may be held against the row: the consumer's first one, each
+  // publish, each refusal by SNS, each claim whose process crashed or had a storage fault, and each
+  // resend by an operator. An outage of SNS adds none.
   const published = judge.state.notifications.filter(({ eventId }) => eventId === key).length;
   const interrupted = [...recording.claimedBy].filter(
     (process) => process.hadStorageFault || process.isCrashing,
   ).length;
-  // The first attempt is the consumer's.
   const countedAttempts =
     1 + published + recording.refusals + interrupted + recording.operatorResends;
   const attempts = Number(after.attempts?.N);

@@ -50,13 +50,15 @@ export function checkNotification(
 }
 
 /**
- * Whether a published copy excuses one more. It does if its process may not have marked the row: a
- * call failed from the publish on, the process was killed, or it was short of time. It also does if
- * its process overlapped with that of a later copy, and one of them is a consumer that has not
- * recorded the event. An overlap with an operator counts if the process published again later.
+ * Whether a published copy excuses one more. `by` is the process that published it. There are three
+ * excuses:
  *
- * `by` is the process that published the copy. `call` and `lastFaultAt` are numbers of calls within
- * that process.
+ * - The process may not have marked the row: a call failed from the publish on, the process was
+ * killed, or it was short of time. `call` and `lastFaultAt` are numbers of calls within it.
+ * - It ran at the same time as the process of a later copy, and one of the two is a consumer that
+ * has not recorded the event.
+ * - It ran at the same time as an operator who published a later copy, and has itself published a
+ * later copy too.
  */
 const mayBeRepeated = (
   { by, call: publishCallNumber }: Notification,
