@@ -3,7 +3,8 @@
 // interrupted, such as a batch or a sweep, and its `step` is the kind of call.
 //
 // Each test event raises a counter row of its own by 1, so a total above 1 shows a second write. In
-// some systems the row also gets a number, which the event's notification repeats.
+// some systems the row also gets a number, which the event's notification repeats. Some subscribers
+// also make an "outside call" to a test shop, which notes each as a sale.
 import { setTimeout as sleep } from "node:timers/promises";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import { describeViolation, toViolations } from "../guarantees.ts";
@@ -76,12 +77,17 @@ export async function runCell(cell: Cell, deployment: Deployment): Promise<CellR
 /** Creates the work that the cell interrupts. */
 async function prepare(run: CellRun): Promise<void> {
   const { task, step } = run.cell.point;
+  // Tasks that end with a redrive start with valid events in the dead-letter queue, as if SQS had
+  // moved them there. The second argument of `send` is what each event adds to its counter.
   const isMovedBySqs = FINAL_STATUS[task] === "resolved";
   await run.send(isMovedBySqs ? "deadLetters" : "events", hasValidEvents(run.cell) ? 1 : "invalid");
   // A sweep needs pending rows, so publishing fails during the preparation. For the other tasks,
   // deletions from a queue fail, so the copies of redriven dead letters stay in their queue.
   const failingOperation = task === "sweep" ? "PublishBatch" : "DeleteMessageBatch";
   run.fault = async ({ operation }) => (operation === failingOperation ? "drop" : "pass");
+  // Each task needs the work before it. The consumer makes pending rows, dead letters or inbox
+  // rows. The sweeper imports the dead-letter queue as rows. A redrive makes the messages that
+  // `resolve` consumes, and leaves the copies that the step `delete` of the import removes.
   if (task === "sweep" || task === "discard" || task === "migration") await run.deliver();
   if (task === "redrive" || task === "resolve" || step === "delete") await run.invoke("sweeper-1");
   if (task === "resolve" || step === "delete") await run.startJob("redrive");
@@ -91,7 +97,8 @@ async function prepare(run: CellRun): Promise<void> {
       ja: "レシートなし（バージョン 0.1 と同じ状態）",
     });
   }
-  // The migration runs once an hour.
+  // In minutes. The migration runs once an hour, and 15 are longer than every lease and grace
+  // period.
   if (tasks[task].actor === "sweeper") run.letTimePass(task === "migration" ? 60 : 15);
 }
 
@@ -107,6 +114,7 @@ function createPointMatcher({
   const distinctRequests: string[] = [];
   let lastWrite = "";
   return (exchange) => {
+    // The handler's answer to Lambda can be interrupted like a call.
     if (step === "answer") return exchange.operation === ANSWER;
     if (isSqlRow(exchange)) lastWrite = exchange.request;
     if (!system.steps[step]?.(exchange)) return false;
@@ -247,6 +255,7 @@ async function countEvents(run: CellRun): Promise<Counts> {
     sameNumber: countWhere(
       (id) => countWhere((other) => getRowNumber(other) === getRowNumber(id)) > 1,
     ),
+    // `passedOn` has the number in each notification or follow-up that AWS has accepted.
     wrongNumber: countWhere((id) =>
       (deployment.passedOn.get(id) ?? []).some((passedNumber) => passedNumber !== getRowNumber(id)),
     ),
