@@ -6,7 +6,10 @@ import type { PostgresWrite } from "@todoke/postgres/recorder";
 import type { Decorators, System } from "../wiring.ts";
 import { type Bug, defineBug } from "./bug.ts";
 
-/** Wraps the one database that the lab's events use. */
+/**
+ * Wraps `transact` of the one database that the lab's events use. `transact` inserts the event's
+ * receipt. It then calls `work`, whose first argument is the receipt that existed already, if any.
+ */
 const onDatabase = (
   wrap: (real: Database, system: System) => Database["transact"],
 ): Decorators => ({
@@ -29,16 +32,16 @@ const onDatabase = (
   },
 });
 
-type Found = SqlReceipt | undefined;
+type ExistingReceipt = SqlReceipt | undefined;
 
 /** Changes which receipt the recorder sees as existing. */
-const mapExisting = (change: (existing: Found, system: System) => Found) =>
+const mapExisting = (change: (existing: ExistingReceipt, system: System) => ExistingReceipt) =>
   onDatabase(
     (real, system) => (request, work) =>
       real.transact(request, (existing, ...rest) => work(change(existing, system), ...rest)),
   );
 
-/** Replaces members of the table `todoke_notifications`. */
+/** Replaces methods of the object that reads and writes the table `todoke_notifications`. */
 const onNotifications = (change: (real: Notifications) => Partial<Notifications>) =>
   onDatabase(
     (real) => (request, work) =>
@@ -47,16 +50,19 @@ const onNotifications = (change: (real: Notifications) => Partial<Notifications>
       ),
   );
 
-/** Treats each event as finished if Postgres has its receipt. */
+/**
+ * Treats each event as finished if Postgres has its receipt. The Postgres step (`commitSql`) runs
+ * first, and collects the ids of those events. The DynamoDB step (`record`) then skips them.
+ */
 const skipExisting: Decorators = {
   recorder(real, system) {
     const existingIds = new Set<string | undefined>();
-    const noting = mapExisting((existing) => {
+    const collectExistingIds = mapExisting((existing) => {
       if (existing) existingIds.add(existing.eventId);
       return existing;
     });
     return {
-      ...noting.recorder?.(real, system),
+      ...collectExistingIds.recorder?.(real, system),
       async record(groups, timeLeft) {
         const skipped = groups.flat().filter(({ eventId }) => existingIds.has(eventId));
         settle(skipped, { kind: "already-applied" });
@@ -122,6 +128,7 @@ export const postgresBugs: readonly Bug[] = [
     "generated number",
     onNotifications((real) => ({
       save: async () => undefined,
+      // An event without a notification is stored as the JSON text "null".
       read: async (eventId) => (await real.read(eventId)) ?? "null",
     })),
   ),

@@ -11,6 +11,7 @@ const mapStatements = (change: (real: BatchStatementRequest) => Partial<BatchSta
     send({ Statements: Statements?.map((statement) => ({ ...statement, ...change(statement) })) }),
   );
 
+/** Leaves the rows of this kind of Ops out of each transaction. */
 const omitRow = (kind: string) =>
   mapItems((item) => (item.Put?.Item?.kind?.S === kind ? [] : item));
 
@@ -23,6 +24,7 @@ export const publishingBugs: readonly Bug[] = [
     "marks without a condition",
     "one direction",
     "created",
+    // Cuts off the last condition of a mark: that the row is still pending.
     mapStatements((statement) => ({ Statement: statement.Statement?.replace(/ AND [^?]*$/, "") })),
   ),
   defineBug("ignores keepForever in the consumer", "payloads expire", "documents", {
@@ -101,6 +103,8 @@ export const publishingBugs: readonly Bug[] = [
         async countStopped(shard, timeLeft) {
           const count = await real.countStopped(shard, timeLeft);
           const { runs, clock } = system();
+          // Once all shards have counted 0, this clears the flag that rows may be stopped. The real
+          // sweep keeps a recent flag, because the index may not show the stopped row yet.
           if (
             counts.push(count) === limits.shardCount &&
             counts.every((stoppedCount) => stoppedCount === 0)
@@ -118,5 +122,6 @@ export const publishingBugs: readonly Bug[] = [
     "two operators",
     omitRow("audit"),
   ),
+  // A row of the kind `request` stores that an idempotency key was used.
   defineBug("ignores the idempotency key", "audit", "two operators", omitRow("request")),
 ];
