@@ -8,7 +8,7 @@ import { countResponseBytes } from "../base/answer-size.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { indentJson } from "../events/events.ts";
-import { toDeadLetters } from "./view.ts";
+import { loadDeadLetterViews } from "./view.ts";
 
 /** Lambda answers with at most 6 MB, and escapes the JSON a second time. Half is for bodies. */
 const RESPONSE_BYTES = 5.5 * 1_024 * 1_024;
@@ -22,7 +22,7 @@ export const BODY_BATCH = {
 };
 
 /** Adds the indented body to the first dead letters, as many as fit into `roomBytes`. */
-export async function withBodies(
+export async function loadViewsWithBodies(
   rows: readonly DeadLetterRow[],
   roomBytes: number,
   context: OperationsContext,
@@ -38,7 +38,7 @@ export async function withBodies(
       bodies.set(id, body);
     }
   }
-  const deadLetters = await toDeadLetters(rows, context);
+  const deadLetters = await loadDeadLetterViews(rows, context);
   return deadLetters.map((deadLetter) => ({
     ...deadLetter,
     body: bodies.get(deadLetter.message_id),
@@ -76,10 +76,12 @@ export async function readDeadLettersWithBodies(
   // A request can name a dead letter by its own id, or by that of a copy in the queue. Each is
   // returned under the id that the request has used for it.
   const requestedIds = new Map(Array.from(requested, ([id, row]) => [row.message_id, id]));
-  const deadLetters = (await withBodies(rows, RESPONSE_BYTES / 2, context)).map((deadLetter) => ({
-    ...deadLetter,
-    message_id: requestedIds.get(deadLetter.message_id) ?? deadLetter.message_id,
-  }));
+  const deadLetters = (await loadViewsWithBodies(rows, RESPONSE_BYTES / 2, context)).map(
+    (deadLetter) => ({
+      ...deadLetter,
+      message_id: requestedIds.get(deadLetter.message_id) ?? deadLetter.message_id,
+    }),
+  );
   const [letters = []] = inBatches(deadLetters, {
     maxEntries: RESPONSE_ROWS,
     maxBytes: RESPONSE_BYTES,

@@ -15,7 +15,7 @@ import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import { addTrafficEvidence, withLaterDeploy } from "./evidence.ts";
 import { readExamples } from "./examples.ts";
-import { withRunningJobs } from "./running-jobs.ts";
+import { addRunningJobs } from "./running-jobs.ts";
 import { createSuccessCounter } from "./traffic.ts";
 
 const ONGOING_MILLISECONDS = 5 * 60_000;
@@ -108,7 +108,7 @@ export async function readGroups(
     counters: stored,
     all: groups.map((group) => withLaterDeploy(group, surroundings)),
     show,
-    withJobs: (selected) => withRunningJobs(selected, cache, context),
+    withJobs: (selected) => addRunningJobs(selected, cache, context),
   };
 }
 

@@ -29,7 +29,7 @@ const SELECTION_MILLISECONDS = 60_000;
  * Adds the running job to each group that has one. Without groups it reads nothing, and while no
  * job runs it reads only the list of open jobs.
  */
-export async function withRunningJobs(
+export async function addRunningJobs(
   groups: readonly c.DeadLetterGroup[],
   cache: Cache,
   context: OperationsContext,

@@ -19,8 +19,8 @@ import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { BODY_BATCH, withBodies } from "./bodies.ts";
-import { toDeadLetters } from "./view.ts";
+import { BODY_BATCH, loadViewsWithBodies } from "./bodies.ts";
+import { loadDeadLetterViews } from "./view.ts";
 
 /** A row's `position` is its sort key in the index by time. This text sorts after every position. */
 const NEWEST = "~";
@@ -42,7 +42,7 @@ export async function readDeadLettersOfEvent(
   // `event_id_guessed`: the row's event id was taken from the body. Viewers must not read bodies,
   // and a match would confirm a viewer's guess about the payload.
   const visible = rows.filter((row) => isOperator || !row.event_id_guessed);
-  return withBodies(visible, bodies && isOperator ? MAX_BODY_BYTES_OF_EVENT : 0, context);
+  return loadViewsWithBodies(visible, bodies && isOperator ? MAX_BODY_BYTES_OF_EVENT : 0, context);
 }
 
 /** What the search's cursor holds. */
@@ -112,7 +112,7 @@ export async function searchDeadLetters(
     partitions: unfinished,
   };
   return {
-    items: await toDeadLetters(rows, context),
+    items: await loadDeadLetterViews(rows, context),
     scanned: progress.scanned,
     total,
     next_cursor:

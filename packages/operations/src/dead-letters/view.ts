@@ -40,7 +40,7 @@ export async function findRecorded(eventIds: readonly string[], context: Operati
 }
 
 /** Rows as the API shows them, without bodies. */
-export async function toDeadLetters(
+export async function loadDeadLetterViews(
   rows: readonly DeadLetterRow[],
   context: OperationsContext,
 ): Promise<(c.DeadLetter & c.IdOrigin)[]> {
@@ -112,7 +112,7 @@ export async function listDeadLetters(
     queryRows(filter, { limit, cursor }, context),
     cursor === undefined ? countMatches(filter, context) : undefined,
   ]);
-  return { items: await toDeadLetters(rows, context), total, next_cursor };
+  return { items: await loadDeadLetterViews(rows, context), total, next_cursor };
 }
 
 /**
@@ -136,7 +136,7 @@ export async function viewDeadLetter(
 ): Promise<c.DeadLetterDetail> {
   const row = await requireDeadLetter(id, context);
   const [[summary], messages, deploys] = await Promise.all([
-    toDeadLetters([row], context),
+    loadDeadLetterViews([row], context),
     // Saves the read of a body that a viewer would not get.
     readMessages(hasRole(caller, "operator") ? [row] : [], context),
     row.kind === "dead_letter" ? listDeploys(context) : [],
