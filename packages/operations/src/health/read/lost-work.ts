@@ -13,7 +13,7 @@ const CACHE_MILLISECONDS = 10 * 60_000;
  * times at which its events were recorded. The sweeper or an operator can have published them much
  * later. Never throws, because the problem must also show without those times.
  */
-export function withRecordedTimes(
+export function addRecordedTimes(
   rows: readonly LostWork[],
   cache: Cache,
   context: HealthContext,

@@ -14,7 +14,7 @@ import { findOutageSource } from "../rules/outages.ts";
 import { judgeQueue, type Memory } from "../rules/parts.ts";
 import { selectFailedRows } from "../rules/retries.ts";
 import { countOnlyIgnored, hadEvents } from "../rules/traffic.ts";
-import { withRecordedTimes } from "./lost-work.ts";
+import { addRecordedTimes } from "./lost-work.ts";
 import { completeQueue } from "./queues.ts";
 import { requireRead, type Sources } from "./sources.ts";
 import { readUnfinishedChecks } from "./unfinished-checks.ts";
@@ -27,7 +27,7 @@ export async function readSecondRound(
 ): Promise<Facts> {
   const { deployedAt, backlog, minutes } = firstFacts;
   const [eventQueue, ...subscriberQueues] = firstFacts.queues;
-  const readingLostWork = withRecordedTimes(firstFacts.lostWork, sources.cache, context);
+  const readingLostWork = addRecordedTimes(firstFacts.lostWork, sources.cache, context);
   const queues = await Promise.all([
     completeQueue(eventQueue, memory, sources, context),
     ...subscriberQueues.map((queue) => completeQueue(queue, memory, sources, context)),
