@@ -9,7 +9,7 @@ import { readEventSummary } from "@todoke/operations/health/summary";
 import { readDeliveries } from "@todoke/operations/lookup/deliveries";
 import { viewBusinessRow, viewEvent } from "@todoke/operations/lookup/event-detail";
 import { addRetriedBy } from "@todoke/operations/lookup/retried";
-import { withUndelivered } from "@todoke/operations/lookup/undelivered";
+import { addUndeliveredTo } from "@todoke/operations/lookup/undelivered";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { getRequestActor, route } from "../route.ts";
@@ -25,7 +25,7 @@ export const eventsRoutes = (context: ApiContext, cache: Cache) =>
         const now = context.clock();
         const { rows, next_cursor } = await listRows(filter, { limit, cursor }, now, context);
         const events = rows.map((row) => toEvent(row, context.clock()));
-        const marked = include ? await withUndelivered(events, context) : events;
+        const marked = include ? await addUndeliveredTo(events, context) : events;
         const items =
           include === "undelivered,retrying" ? await addRetriedBy(marked, context) : marked;
         return http.json({ items, ...(next_cursor && { next_cursor }) }, 200);

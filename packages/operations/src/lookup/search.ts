@@ -29,7 +29,7 @@ import { readRetriesOfEvent } from "../retrying/of-event.ts";
 import { formatBusinessKey } from "./event-detail.ts";
 import { addRetriedBy } from "./retried.ts";
 import { toSearchTerms } from "./search-terms.ts";
-import { withUndelivered } from "./undelivered.ts";
+import { addUndeliveredTo } from "./undelivered.ts";
 
 // Search has no index of its own, which every event would pay for. `lookUpEvents` answers at once
 // from keys. `searchEvents` then reads the rows, newest first, one bounded step for each request.
@@ -85,7 +85,7 @@ export async function lookUpEvents(
 const addUndeliveredAndRetrying = async (
   events: readonly c.Event[],
   context: OperationsContext,
-): Promise<c.Event[]> => addRetriedBy(await withUndelivered(events, context), context);
+): Promise<c.Event[]> => addRetriedBy(await addUndeliveredTo(events, context), context);
 
 async function readReceipts(ids: readonly string[], context: OperationsContext) {
   const options = createReadOptions(() => limits.callTimeoutMilliseconds);

@@ -48,7 +48,7 @@ export const hasHandled = (items: readonly Item[]): boolean =>
  * Adds `undelivered_to` to each event: the subscribers that did not get it. It takes nine calls if
  * nothing is undelivered.
  */
-export async function withUndelivered(
+export async function addUndeliveredTo(
   events: readonly c.Event[],
   context: Context,
 ): Promise<c.Event[]> {
