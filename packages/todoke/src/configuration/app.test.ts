@@ -7,7 +7,7 @@ import { withDatabaseUrl } from "@todoke/local/engines/postgres";
 import { writeInto } from "@todoke/testing/manual";
 import { stop } from "esbuild";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { toApp } from "./app.ts";
+import { resolveApp } from "./app.ts";
 import { runConfiguration } from "./run.ts";
 
 afterAll(stop);
@@ -33,7 +33,7 @@ async function read(run: string, { top = "", servesRoutes = true } = {}) {
     } });`,
   );
   const configuration = await runConfiguration(root, "local");
-  const app = await toApp(configuration, { names: ["Orders"] }, servesRoutes);
+  const app = await resolveApp(configuration, { names: ["Orders"] }, servesRoutes);
   return { ...app, root, warnings: [...configuration.declarations.warnings] };
 }
 

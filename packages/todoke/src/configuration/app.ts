@@ -168,7 +168,7 @@ async function readComponent(
  * @param servesRoutes if false, the routes are not read, and cause no warnings
  * @throws UsageError
  */
-export async function toApp(
+export async function resolveApp(
   configuration: Configuration,
   choice: Choice,
   servesRoutes: boolean,

@@ -4,7 +4,7 @@ import type { App } from "@todoke/local/base/app";
 import type { Flags } from "@todoke/local/commands/flags";
 import { run } from "@todoke/local/commands/run";
 import { print } from "@todoke/local/commands/terminal";
-import { toApp } from "./app.ts";
+import { resolveApp } from "./app.ts";
 import type { Choice } from "./choose.ts";
 import { writeResourceTypes } from "./resource-types.ts";
 import { type Configuration, runConfiguration } from "./run.ts";
@@ -45,7 +45,7 @@ export async function readApp(
   leftOut: readonly string[],
 ): Promise<App> {
   try {
-    return await toApp(configuration, { ...createChoice(names, flags), leftOut }, !flags.once);
+    return await resolveApp(configuration, { ...createChoice(names, flags), leftOut }, !flags.once);
   } finally {
     for (const warning of configuration.declarations.warnings.difference(printed)) {
       print(warning);

@@ -15,7 +15,7 @@ import { findDatabaseUrl, withDatabaseUrl } from "@todoke/local/engines/postgres
 import { createTables } from "@todoke/local/engines/tables";
 import { stop as stopBundler } from "esbuild";
 import { findLinkedComponents } from "../check/stage.ts";
-import { resolveTables, toApp } from "../configuration/app.ts";
+import { resolveApp, resolveTables } from "../configuration/app.ts";
 import { localTableName } from "../configuration/components.ts";
 import { isLinkable } from "../configuration/declarations.ts";
 import { listDeclaredTables } from "../configuration/function-reader.ts";
@@ -47,7 +47,7 @@ export async function prepareLocalVariables(
   const configuration = await runConfiguration(root, stage).finally(stopBundler);
   const { declarations } = configuration;
   // `false`: the app's routes are not read.
-  const url = findDatabaseUrl(database, await toApp(configuration, { names: running }, false));
+  const url = findDatabaseUrl(database, await resolveApp(configuration, { names: running }, false));
 
   const tables = listDeclaredTables(declarations);
   const missing = tables.filter(({ name }) => !isSystemTable(name, systemVariables));
