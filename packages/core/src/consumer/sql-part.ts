@@ -6,7 +6,7 @@
 // - `withSqlPart` gives the event the methods that complete it around the app's function.
 // - `checkSqlUse` finds mistakes in a definition that uses a transaction().
 // - `checkEarlierCommit` protects an event with load() whose earlier delivery has committed and
-// died.
+//   died.
 import { DefinitionFault } from "../base/errors.ts";
 import { isMarkedMergeable } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";

@@ -168,9 +168,9 @@ const isFinished = (slot: Slot | undefined): boolean =>
  *
  * - An event whose id a later group has too, up to `lastSharedId`.
  * - An event whose row a later group uses too, up to `lastSharedRow`. This counts only as far as
- * `selectIndependent` in order.ts reads the group, reserving each event's rows against later
- * groups. That ends at the group's first `load()` or repeated row. `isReserving` is true until
- * then.
+ *   `selectIndependent` in order.ts reads the group, reserving each event's rows against later
+ *   groups. That ends at the group's first `load()` or repeated row. `isReserving` is true until
+ *   then.
  */
 function findWindowEnd<Member extends Slot>(
   { group, start, lastSharedId, lastSharedRow }: Rest<Member>,

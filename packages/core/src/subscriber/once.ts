@@ -3,11 +3,11 @@
 // app gives to a Postgres `transaction()`.
 //
 // 1. If the claim has a stored refusal for this call, `repeatRefusal` throws it again. For a SQL
-// function, it first runs that function and rolls it back, to get the error's `cause`.
+//    function, it first runs that function and rolls it back, to get the error's `cause`.
 // 2. Otherwise `commit` runs the transaction.
 // 3. `toRowsOrThrow` turns the outcome into a result, or into the error that the handler gets.
 // 4. A final refusal is noted in the attempt, which can then store it in the claim. A refusal is
-// final if the handler may catch it and still finish, as after a failed condition.
+//    final if the handler may catch it and still finish, as after a failed condition.
 import { inspect } from "node:util";
 import { DefinitionFault, errorText, GiveUp, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";

@@ -119,7 +119,7 @@ export async function publishRound(
   // topic works, which is assumed in two cases:
   // - SNS has accepted another entry of this round.
   // - The topic worked in the previous round, and this round has fewer than ten rows
-  // (`PROBE_ROWS`). Ten failures without a success are an outage.
+  //   (`PROBE_ROWS`). Ten failures without a success are an outage.
   const topicAccepts =
     withOutcome("sent", "unmarked").length > 0 ||
     (round.topicAccepts && claims.length < PROBE_ROWS);

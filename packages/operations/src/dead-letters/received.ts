@@ -212,9 +212,9 @@ const FAILURE_ATTRIBUTE = /^(RequestID|ErrorCode|ErrorMessage|AWS\..*)$/;
  * Finds the event, the subscriber and the error of each message in the undelivered queue. A message
  * gets there in one of three ways:
  * 1. SQS has moved it from a subscriber's queue (`isMoved`). The subscriber's retry row has the
- * last error.
+ *    last error.
  * 2. A subscriber has given up, and has sent it there. Its label names the subscriber's queue in
- * `given_up_in`, and its attributes have the error.
+ *    `given_up_in`, and its attributes have the error.
  * 3. SNS or Lambda could not deliver it, so it names no queue. Lambda's attributes have the error.
  *
  * If its label names an existing undelivered row, the message is only that row's copy.

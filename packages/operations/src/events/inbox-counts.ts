@@ -50,7 +50,7 @@ async function countFew(
   const keys = await readAllKeys(context);
   if (keys === "many") return undefined;
   const ids = keys.map(({ id }) => id);
-  const finished = await withoutUnsent(ids, allShards(), context);
+  const finished = await excludeUnsent(ids, allShards(), context);
   // Only a row itself says whether it has a notification, and each row costs a read unit. So the
   // count is cached while the keys and the finished rows are the same. A row loses its notification
   // only if it is erased while unsent, and then there is one more finished row.
@@ -85,7 +85,7 @@ async function readAllKeys(context: OperationsContext): Promise<readonly IndexEn
 async function estimate(context: OperationsContext): Promise<c.InboxCounts> {
   const shards = allShards().slice(0, 1);
   const { ids, capped } = await readShards({}, shards, MOST_KEYS, context);
-  const finished = await withoutUnsent(ids, shards, context);
+  const finished = await excludeUnsent(ids, shards, context);
   const mayLackSome = await mayLackNotifications(context);
   const sample = mayLackSome ? sampleEvenly(finished, SAMPLE_ROWS) : [];
   const withoutNotificationInSample = await countWithoutNotification(sample, context);
@@ -123,7 +123,7 @@ async function readShards(
 }
 
 /** @param shards those that the ids are in */
-async function withoutUnsent(
+async function excludeUnsent(
   ids: readonly string[],
   shards: readonly string[],
   context: OperationsContext,

@@ -88,7 +88,7 @@ export async function readReplayPage(
       wasCounted(row, selection, countedAt) &&
       (event_types?.includes(row.event_type ?? "") ?? true),
   );
-  return { events: await toEvents(rows, selection.judge, target), next };
+  return { events: await judgeRows(rows, selection.judge, target), next };
 }
 
 const IDS_PER_PAGE = 400;
@@ -110,11 +110,11 @@ export async function openSelectionByIds(
   return async (from = "") => {
     const rest = ordered.filter(({ position }) => position >= from);
     const rows = rest.slice(0, IDS_PER_PAGE).map(({ row }) => row);
-    return { events: await toEvents(rows, judge, target), next: rest[IDS_PER_PAGE]?.position };
+    return { events: await judgeRows(rows, judge, target), next: rest[IDS_PER_PAGE]?.position };
   };
 }
 
-async function toEvents(rows: readonly InboxRow[], judge: JudgeReceipts, target: Target) {
+async function judgeRows(rows: readonly InboxRow[], judge: JudgeReceipts, target: Target) {
   const getVerdict = await judge(rows);
   return rows
     .map((row): SelectedEvent => {

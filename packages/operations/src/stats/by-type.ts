@@ -42,7 +42,7 @@ const MOST_TYPES = 2_000;
  * The consumer's counters have two limits:
  * - A type's name is cut to 200 characters, so the page's link for a longer one finds no events.
  * - One save has room for about 80 types without a sent notification. The events of further types
- * count under `NO_TYPE`.
+ *   count under `NO_TYPE`.
  *
  * @param cache see {@link readRecentRetries}
  */

@@ -77,10 +77,10 @@ export const listWildcardTypes = (rows: readonly CounterRow[]): string[] => [
  * Adds what the rows show to the state, in two steps:
  *
  * 1. It updates `recorded`, which has a hash of each type that was ever recorded, and
- * `recorded_by`, the time by which all of those had been recorded. A row's `lasts` say when each
- * type was last recorded.
+ *    `recorded_by`, the time by which all of those had been recorded. A row's `lasts` say when each
+ *    type was last recorded.
  * 2. It updates each type that is tracked already, and each recorded type that a wildcard has
- * ignored.
+ *    ignored.
  *
  * @param history recorded events that the rows may lack
  */

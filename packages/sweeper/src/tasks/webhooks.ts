@@ -143,7 +143,7 @@ const ageRefusals = (refusals: Refusals, readAt: number): Refusals =>
 /**
  * Adds the refused requests, and notes how each webhook's accepted requests relate to them:
  * - `accepted_at` is the time of its last accepted request, or 0 if there is none. `since_accepted`
- * counts the refusals since.
+ *   counts the refusals since.
  * - `is_mixed` means that it has accepted a request between two refusals.
  */
 function withRequests(before: Refusals, requests: readonly RequestPoint[]): Refusals {

@@ -38,7 +38,7 @@ export async function readRoutes(
   }
 
   /** @returns undefined if it is no route, or cannot be served */
-  async function toRoute(resource: Resource): Promise<Route | undefined> {
+  async function resolveRoute(resource: Resource): Promise<Route | undefined> {
     const warn = (text: string) => declarations.warn(`${resource.name}: ${text}`, resource.at);
     for (const warning of listFunctionWarnings(resource.givenArgs)) warn(warning);
     const url = await outputs.resolve(resource.args?.url);
@@ -81,7 +81,7 @@ export async function readRoutes(
   const routes: Record<string, Route> = {};
   for (const resource of resources.values()) {
     if (resource.type !== "sst.aws.Function" || resource.isOwn) continue;
-    const route = await toRoute(resource).catch((error: unknown) =>
+    const route = await resolveRoute(resource).catch((error: unknown) =>
       declarations.warn(`${resource.name} is not served: ${error}`, resource.at),
     );
     if (route) routes[resource.name] = route;

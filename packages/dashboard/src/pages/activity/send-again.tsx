@@ -35,7 +35,7 @@ import { RunAgainDialog } from "./run-again.tsx";
  * - `events`: event ids or a filter.
  * - `letters`: undelivered notifications.
  * - `subscriber`: the operator then selects the events by time and type. If `letters` is passed
- * too, a checkbox switches between the two.
+ *   too, a checkbox switches between the two.
  */
 interface Props extends Selection {
   /** Undelivered notifications. */

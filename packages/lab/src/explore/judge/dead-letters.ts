@@ -103,7 +103,7 @@ function hasWaited(judge: Judge, event: SentEvent, row: Row, by: Process): boole
  * - the process was killed, or a call to DynamoDB failed (`hadStorageFault`);
  * - it ran at the same time as another process, which could read the count before it was cleared;
  * - it crashed on a message (`isCrashing`). That can be another message of the batch, so all such
- * crashes together count as one.
+ *   crashes together count as one.
  */
 function countPossibleCrashes(judge: Judge, messageId: string, by: Process): number {
   const countingProcesses = judge.crashCounters.get(messageId) ?? [];

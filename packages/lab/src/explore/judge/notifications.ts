@@ -54,11 +54,11 @@ export function checkNotification(
  * excuses:
  *
  * - The process may not have marked the row: a call failed from the publish on, the process was
- * killed, or it was short of time. `call` and `lastFaultAt` are numbers of calls within it.
+ *   killed, or it was short of time. `call` and `lastFaultAt` are numbers of calls within it.
  * - It ran at the same time as the process of a later copy, and one of the two is a consumer that
- * has not recorded the event.
+ *   has not recorded the event.
  * - It ran at the same time as an operator who published a later copy, and has itself published a
- * later copy too.
+ *   later copy too.
  */
 const mayBeRepeated = (
   { by, call: publishCallNumber }: Notification,

@@ -64,7 +64,7 @@ function listAllEvents(row: LostWork): string[] | undefined {
  * - `first_at`, the first warning.
  * - The times in `recordedAt`, for the events whose ids the row lists.
  * - If that is not every event: `first_sent_at`, which is the earliest warning, or when the oldest
- * of their notifications was sent.
+ *   of their notifications was sent.
  *
  * An event's time is the start of its batch, so its warning and its notification come later. So the
  * consumer's timeout is subtracted.
