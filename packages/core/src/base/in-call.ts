@@ -24,13 +24,7 @@ export type InCall<Use extends string, Value, Otherwise = never> = ({ call: Valu
   Otherwise
 >)[Lowercase<Use>];
 
-/**
- * A parameter of the type `Options`, for which a call may also pass `Other`.
- *
- * Inside a generic wrapper, the type stays a union of `Options` and the `InCall`. A rest element,
- * as in `{ to, ...rest }`, keeps only the fields that both have. So the third argument of `InCall`
- * repeats the fields of `Options`.
- */
+/** A parameter of the type `Options`, for which a call may also pass `Other`. */
 export type OrInCall<Use extends string, Options, Other> =
   | Options
   | InCall<

@@ -56,7 +56,7 @@ export interface RefusedEvent extends Partial<EventName>, Refusal {
   readonly kind: "refused";
   /**
    * Set if an earlier version of the definition may have recorded the event. It is used to look for
-   * that record. If there is one, the event is a duplicate.
+   * that record. If there is one and its content matches, the event is a duplicate.
    */
   readonly identified?: IdentifiedEvent | undefined;
 }

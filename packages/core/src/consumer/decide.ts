@@ -134,8 +134,8 @@ function decideFromLoaded(
 
 /**
  * `load()` calls other services, so its errors are retried: the next try may work. An error of
- * `notify()` or `write()`, `GiveUp`, and a mistake in the code of `load()` would be the same each
- * time, so they refuse the event.
+ * `notify()` or `write()`, `GiveUp`, and a `DefinitionFault` would be the same each time, so they
+ * refuse the event. `NotYet` makes it wait, whichever of the three functions has thrown it.
  *
  * @param error as it was caught
  * @param cause the error inside a `LoadFailed`, or else `error`
@@ -149,7 +149,6 @@ function classifyLoadError(error: unknown, cause: unknown, run: Run): NotRecorde
       thrown,
     };
   if (error instanceof OutOfTime) return createRetry("out_of_time");
-  // DynamoDB has not answered a get().
   if (error instanceof RowUnread) return createRetry("unavailable", error.message);
   if (error instanceof LoadTimedOut) {
     const text = withLocation(String(cause), sourceLocation(run.type?.definedAt));
@@ -234,7 +233,6 @@ function runNotifyAndWrite(
   const { context, reads } = createEventContext(eventId, run, loaded?.reads);
   const { message, payload } = run.reading;
   const trace = parseTrace(message.attributes, message.body, payload);
-  // Todoke adds these two to the notification's attributes, as far as they fit.
   const passedOn = { trace, depth: getChainDepth(run) };
   let hasUsedLoaded = false;
   // Each function gets its own copy of `loaded`, so a change by notify() cannot reach write().

@@ -83,9 +83,8 @@ function toInitialOutcome(content: EventContent): SlotOutcome | undefined {
     case "given-back":
       return createRetry(content.why, content.error);
     case "refused":
-      // The current definition refuses the event. If `identified` is set, an earlier version of the
-      // definition may have recorded it. It then gets the outcome `invalid`, which can still turn
-      // out to be a duplicate.
+      // With `identified`, an earlier version of the definition may have recorded the event. It
+      // then gets the outcome `invalid`, which can still turn out to be a duplicate.
       return content.identified ? { ...toRefused(content), kind: "invalid" } : toRefused(content);
   }
 }

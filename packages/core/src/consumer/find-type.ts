@@ -69,11 +69,11 @@ export function findEventType(run: Run): EventType | EventContent {
 
 /**
  * The type that the message itself states. That is usually `message.type`, which holds the
- * attribute `event_type`.
+ * attribute `event_type`, or else the type in the body.
  *
  * An S3 record can have two types: S3's own in `message.type`, and that attribute. In this order:
  * 1. S3's type, if it has a definition. Released versions have recorded such records under it.
- * Under another definition, a copy of a recorded event would be written again.
+ *    Under another definition, a copy of a recorded event would be written again.
  * 2. The attribute, if it has a definition.
  * 3. S3's type, if the app ignores it. Otherwise the attribute.
  *

@@ -145,9 +145,7 @@ async function loadNext(eligible: Groups<Entry>, context: LoopContext): Promise<
   const decided = selectIndependent(candidates, rowIdsOf, listMergeableRowIds).map((group) =>
     takeUntil(group, ({ decision }) => !decision),
   );
-  // A group whose event waits holds back the later groups, because that event is loaded again and
-  // may then write any row. Not so if another process is changing the rows: that event could use up
-  // all the time.
+  // A group whose event waits holds back the later groups, unless another process changes the rows.
   const isContended = candidates.some((group) => group.some(({ reloads }) => reloads > 0));
   const goingOn = keepBatchOrder(decided, isContended).flat();
 

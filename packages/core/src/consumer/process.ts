@@ -194,7 +194,7 @@ async function publishAndMark(groups: Groups<Entry>, batch: Batch): Promise<void
   const outcomes = await batch.publisher.publish(notifications, batch.timeLeft);
   for (const [entry, pending] of pendings) {
     if (pending === undefined) continue;
-    // An event without an outcome was not passed to the publisher: it is behind a failure.
+    // A notification that `outcomes` lacks was not passed to the publisher: it is behind a failure.
     const outcome = outcomes.get(pending.notification) ?? { kind: "behind" };
     entry.published = toPublishedOutcome(pending, outcome, entry.record);
     if (entry.published.kind === "given-back") settle([entry], entry.published);

@@ -2,11 +2,6 @@
 // transaction() runs later, in Postgres, and only then are its notification and its digest final.
 // The digest is what a later message with the same id is compared with. It has a hash of each field
 // of the message that the app has read.
-//
-// - `withSqlPart` gives the event the methods that complete it around the app's function.
-// - `checkSqlUse` finds mistakes in a definition that uses a transaction().
-// - `checkEarlierCommit` protects an event with load() whose earlier delivery has committed and
-//   died.
 import { DefinitionFault } from "../base/errors.ts";
 import { isMarkedMergeable } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";
@@ -105,7 +100,6 @@ export function withSqlPart(
     const { notification, within } = notified;
     const planned = withNotification(notification);
     if (planned.kind === "refused") return planned;
-    // If the notification is too large, `fitTopic` calls `within` to get a smaller one.
     const shrinking = within && { within: (bytes: number) => withNotification(within(bytes)) };
     const finished = await fitTopic({ ...planned, ...shrinking }, run.sizeLimit);
     if (finished.kind !== "prepared") return finished;

@@ -33,8 +33,6 @@ const isUnsent = (entry: Entry): boolean =>
 export function storeBlockingRefusals(groups: Groups<Entry>, context: Context): Promise<void> {
   const blocking = groups.map(takeUntilFailure).flatMap((group) => {
     if (!group.some(isUnstored)) return [];
-    // An unfinished event has no outcome yet (`isOpen`), or has a notification to publish
-    // (`toPendingEvent` returns it).
     const lastUnfinishedIndex = group.findLastIndex(
       (entry) => isOpen(entry) || toPendingEvent(entry, context.now),
     );
@@ -86,8 +84,7 @@ function toDeadLetters(entry: Entry): DeadLetter[] {
   const { record, body, idBody, occurrence, eventId, eventType, content, committedStamp } = entry;
   const refusal = refusalOf(entry);
   if (refusal === undefined) return [];
-  // These fields decide the id of the row. `idBody`, if set, is used for it in place of `body`.
-  // `occurrence` tells equal events of one message apart.
+  // These fields decide the id of the row: see `EventInMessage`.
   const eventInMessage = { record, body, idBody, ...(occurrence !== undefined && { occurrence }) };
   // If the schema has refused the payload, this is what `eventId()` returns for it.
   const uncheckedId = content.kind === "refused" ? content.identified?.eventId : undefined;

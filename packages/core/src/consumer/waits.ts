@@ -194,9 +194,8 @@ function toStorableSeconds(seconds: number): number {
 }
 
 /**
- * Adds this delivery to the stored wait. It takes out a gap, handles a change of reason, counts the
- * try, and then checks whether the time and the three tries (`limits.missingRowMaxReceives`) are
- * used up. Quick retries are not among the three: those would be used up after seven seconds.
+ * Adds this delivery to the stored wait. Quick retries are not among the three tries
+ * (`limits.missingRowMaxReceives`): those would be used up after seven seconds.
  */
 function addWait(
   stored: Earlier,
@@ -222,12 +221,11 @@ function addWait(
   const waited_at = isQuickRetry ? lastAt : isoTime(now);
   const triesLeft = Math.max(0, limits.missingRowMaxReceives - waits);
   const waitedSeconds = Math.max(0, now - Date.parse(waiting_since)) / 1_000;
-  // `withoutGap` returns its argument if there was no gap.
   const hadGap = withGapRemoved !== stored || isGap;
   const isTimeOver = waitedSeconds >= waitSeconds;
-  // `gaps` is limited, so that gaps cannot restart the tries forever. It goes back to 0 after the
-  // three tries, but only while the wait still has time. Otherwise late and timely tries could
-  // alternate forever.
+  // Once `gaps` has reached `limits.maxGaps`, a gap no longer restarts the tries. It goes back to 0
+  // after the three tries, but only while the wait still has time. Otherwise late and timely tries
+  // could alternate forever.
   const resetsGaps = !hadGap && triesLeft === 0 && !isTimeOver;
   const gaps = resetsGaps ? 0 : (stored.gaps ?? 0) + Number(hadGap);
   const times = { waiting_since, waited_at, clock_ahead_ms };

@@ -50,7 +50,8 @@ export function decidesForCopies({ record, committedStamp }: Copy): boolean {
 /**
  * Whether this dead letter keeps later copies from being tried. It does, unless a redrive has
  * resolved it with an unchanged body. The event then has a receipt, and stopping the copies is left
- * to that: if the inbox is restored without the receipt, a copy must be applied.
+ * to that: if the inbox is restored without the receipt, a copy must be applied. An erased dead
+ * letter always stops them.
  */
 export const stopsCopies = (row: DeadLetterRow): boolean =>
   row.status !== "resolved" || Boolean(row.corrected ?? row.corrected_in_sqs ?? row.erased_at);

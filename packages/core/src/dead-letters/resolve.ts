@@ -31,7 +31,6 @@ export async function resolveDeadLetters(
   table: DeadLetterTable,
 ): Promise<void> {
   const byRow = Map.groupBy(results, ({ row_id }) => row_id);
-  // Returns the changed row, or undefined to leave the row as it is.
   const decide: Decide = (row, id) => {
     if (row === undefined || row.status === "resolved") return undefined;
     const result = byRow.get(id)?.find((candidate) => canResolve(candidate, row));

@@ -132,9 +132,8 @@ export function createDeadLetters(
     );
     return readDeadLetters(ids, table, timeLeft);
   };
-  // Stores the rows. A refused follow-up first notes its message id in `firstIds`, so that its
-  // later copies share its row. `decidesForCopies` is true for such a follow-up. It is false if the
-  // follow-up was sent with `tx` and has no commit, because a later copy may have one.
+  // A refused follow-up first notes its message id in `firstIds`, so that its later copies share
+  // its row. One that was sent with `tx` and has no commit does not: a later copy may have one.
   const storeRows = async (deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) => {
     const redriven = await readRedriven(deadLetters, timeLeft);
     const firstIds = await saveFirstRefusedIds(

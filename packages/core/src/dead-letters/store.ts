@@ -75,8 +75,6 @@ export function storeFailures(
   table: DeadLetterTable,
 ): Promise<Map<string, DeadLetterRow>> {
   const byId = Map.groupBy(failures.entries(), ([, { id }]) => id);
-  // Gets the stored row, if there is one. It returns the new row as `after`, or undefined for no
-  // change.
   const decide: Decide = (row, id, shard) => {
     // Two redrives of one row can fail in one batch. The row takes the first failure that is new.
     const firstNew = byId

@@ -16,9 +16,9 @@ export const DEPTH_ATTRIBUTE = "todoke_depth";
 /**
  * Which event of its chain this is, from 1.
  *
- * One of the two counts must stay, to end a loop. If the depth is a number, `send` removes Lambda's
- * count from a follow-up. If a notification has no room for the depth's attribute, the depth is
- * `unknown` for the rest of the chain, and `send` keeps Lambda's count.
+ * One of the two counts must stay, to end a loop. `send` removes Lambda's count only from
+ * follow-ups that carry a number as their depth. If a notification has no room for the depth's
+ * attribute, the depth is `unknown` for the rest of the chain, and `send` keeps Lambda's count.
  *
  * The depth must not start at 1 again there. `send` would then remove Lambda's count, so a loop
  * would reset both counts in each round, and never end.

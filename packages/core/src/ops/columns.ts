@@ -279,8 +279,8 @@ export interface IgnoredColumns {
   readonly read_at: number;
   /**
    * The last probe with which the sweeper asked the consumer whether it handles the ignored types
-   * now. `question` is a hash of the deploy and those types. It is not asked again before
-   * `again_at`.
+   * now. `question` is a hash of the deploy and those types. The same question is not asked again
+   * before `again_at`.
    */
   readonly asked?: { readonly question: string; readonly again_at: number };
 }

@@ -209,8 +209,8 @@ export function selectIndependent<Member extends Slot>(
   rowIdsOf: (slot: Member) => readonly string[],
   mergeableIdsOf: (slot: Member) => readonly (string | undefined)[] = () => [],
 ): Groups<Member> {
-  // Both sets have the event ids and row ids that earlier events use. No later event may use a
-  // reserved one. It may use a shared row, if its own update is mergeable too.
+  // Together, the sets have the event ids and row ids that earlier events use. No later event may
+  // use a reserved one. It may use a shared row, if its own update is mergeable too.
   const reservedIds = new Set<string | undefined>();
   const sharedIds = new Set<string | undefined>();
   return groups.map((group) =>
