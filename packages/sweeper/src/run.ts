@@ -70,10 +70,7 @@ export function createSweeper(options: SweeperOptions): (timeLeft: TimeLeft) => 
 
 /**
  * Everything that a run does beside the sweep. The tasks run in parallel, except as `after` says.
- *
- * A task fails if its `run` throws, or returns a string, which is an error's text. `logsAs` is the
- * message of that error's log line. With `hasOwnCause`, a returned error is logged but is no
- * failure, because the overview already shows it. `NOT_RUN` is neither a success nor a failure.
+ * `Task` explains the other fields.
  *
  * @returns a function that lists the tasks of one run. Call it before the sweep starts.
  */
@@ -137,9 +134,9 @@ export function createTasks(options: SweeperOptions) {
       },
       {
         name: "dropped events",
-        // The consumer discards an event that was sent with `tx` if it finds no commit. When it
-        // finds commits again, this task restores those dead letters. They are then open until
-        // their redrive. So the import goes first: it would count them for the alarm.
+        // The consumer discards an event that was sent with `tx` if it finds no commit. If it finds
+        // a commit again after many of those, this task restores their dead letters. They are then
+        // open until their redrive. So the import goes first: it would count them for the alarm.
         after: "dead letters",
         run: () => recheckDroppedEvents(operations, timeLeft),
       },
@@ -171,9 +168,9 @@ export function createTasks(options: SweeperOptions) {
       },
       {
         name: "ignored types",
-        // If the consumer's `ignore` matches a type that was recorded before, its events are lost.
-        // That problem stays open for some sweeps, so that the alerts see it. This task counts
-        // those sweeps down, so the alerts run first.
+        // If a wildcard in the consumer's `ignore` matches a type that was recorded before, its
+        // events are lost. That problem stays open for some sweeps, so that the alerts see it. This
+        // task counts those sweeps down, so the alerts run first.
         after: "alerts",
         run: async () =>
           reading

@@ -162,9 +162,9 @@ const isFinished = (slot: Slot | undefined): boolean =>
 
 /**
  * Finds the index after the last event of a group's window. Usually the window has `WINDOW_EVENTS`
- * open events, and it ends early at an event that has failed.
+ * open events. It never goes past an event that has failed.
  *
- * A later group may have to wait for an event beyond that, so the window must then reach it:
+ * The window is longer if a later group may have to wait for an event further back:
  *
  * - An event whose id a later group has too, up to `lastSharedId`.
  * - An event whose row a later group uses too, up to `lastSharedRow`. This counts only as far as

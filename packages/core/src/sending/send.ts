@@ -237,8 +237,8 @@ async function sendRound(
   });
   // A FIFO queue keeps the order in which the batches arrive.
   const accepted = await pMap(batches, sendBatch, { concurrency: fifo ? 1 : limits.concurrency });
-  // Report in the order of the call, not of SQS's responses. The subscriber's receipt lists only
-  // the first few follow-ups, and those of a retry are compared with that list.
+  // Report in the order of the call, not of SQS's responses. The subscriber's claim lists only the
+  // first follow-ups, and those of a retry are compared with that list.
   for (const { event, messageId: message_id } of accepted.flat()) {
     const { eventId: event_id, eventType: event_type, isStamped = false } = event;
     handlerRun?.onSent(

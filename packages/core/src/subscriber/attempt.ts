@@ -178,8 +178,7 @@ export class Attempt {
     const start = async () =>
       name !== "once" && this.hasOnce ? this.#forbid({ code: "step_after_once", name }) : work();
     const stepResult = start();
-    // Resolves when the step has ended and its error is noted. The handler gets `stepResult`
-    // afterwards.
+    // Resolves when the step has ended and its error is noted.
     const ended: Promise<unknown> = stepResult
       .catch((error) => {
         this.#hasFailedStep = true;

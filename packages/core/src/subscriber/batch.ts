@@ -182,9 +182,8 @@ export function createBatchHandler(options: BatchContext) {
     };
     await Promise.all([
       retryLater(end, timeLeft, retryContext),
-      // Notifications that did not get their turn get a released claim in the inbox. If a deploy
-      // then removes their handler, that claim shows that they are unfinished. Without it, they
-      // would be skipped like any type without a handler.
+      // Notifications that did not get their turn get a released claim. If a deploy then removes
+      // their handler, that claim shows that they are unfinished.
       noteUnstarted(pickWantedNotifications(handled.filter(isUnstarted)), timeLeft, context),
       reportErrors(appErrors, onError, timeLeft, warn),
       progressRow && reportProgress?.(progressRow, progress, timeLeft),

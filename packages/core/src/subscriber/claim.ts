@@ -175,8 +175,7 @@ async function claimItem(
     item = (await sendUpdate(claimWrite, "ALL_OLD")).Attributes;
     // A release would have set `claimed_until` to 0.
     followsCrash = Number(item?.claimed_until?.N) > 0;
-    // An item with `claimed_until` was claimed before. Its `attempts` does not include this one
-    // yet.
+    // This item is from before our claim, so its `attempts` does not include this one.
     if (item?.claimed_until) earlierAttempts = Number(item.attempts?.N);
   } catch (error) {
     if (!(error instanceof ConditionalCheckFailedException)) throw error;

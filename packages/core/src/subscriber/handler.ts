@@ -29,13 +29,11 @@ export async function runHandler(
     origin: NodeJS.UncaughtExceptionOrigin,
   ): Promise<void> {
     const { hasReceipt } = await attempt.ended;
-    // An error that comes after the attempt has closed. If the notification has its receipt, no
-    // retry does that work again. So the work is lost, and the warning gets an alert. It is only
-    // logged in these cases:
+    // Without a receipt, the retry does the failed work again. With one, that work is lost, and the
+    // warning gets an alert. Two kinds of error are only logged even then:
     //
-    // - There is no receipt, so the retry does the work again.
-    // - It is an uncaught exception, which can be the harmless `error` event of a cached client.
-    // - It is `StepForbidden`: a step was called at the wrong time, and has had its own warning.
+    // - An uncaught exception, which can be the harmless `error` event of a cached client.
+    // - `StepForbidden`: a step was called at the wrong time, and has had its own warning.
     const isLost = hasReceipt && origin === "unhandledRejection";
     const isOnlyLogged = !isLost || error instanceof StepForbidden;
     warn({ code: "handler_work_failed", cause: describe(error), isOnlyLogged });

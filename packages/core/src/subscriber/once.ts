@@ -106,7 +106,6 @@ export function createOnce(
       ),
       error,
       database: sqlWrite?.database,
-      // True if the error's `cause` was built from the stored fields, and so has lost its class.
       isCauseRebuilt: sqlWrite !== undefined && error !== cause && (stored.isGiveUp || !cause),
     });
     throw error;
@@ -130,8 +129,6 @@ export function createOnce(
     // now. But the handler has not yet reached that call in this attempt. So `record` does nothing
     // here, and the later call copies the receipt.
     const onlySql = { commitSql: recorder.commitSql, record: async () => {} };
-    // The function's rows are rolled back, so it must not send an event that says that they are
-    // written.
     const { outcome } = await attempt.withoutSending(rollback, () =>
       recordUnderFreeKey(event, buildSubscriberKeys(name, notification), timeLeft, onlySql),
     );
@@ -237,7 +234,6 @@ const NO_RESULT = createRetry("unavailable", "once() got no result from the data
 
 /**
  * Whether a SQL function has run, and has not committed. After a lost response, that is unknown.
- * `isRule`: Postgres has refused by a rule of the app, such as a constraint.
  */
 const isRolledBack = (outcome: SlotOutcome, sqlEnd: Slot["sqlEnd"]): boolean =>
   outcome.kind === "refused"
@@ -260,8 +256,7 @@ function createRefusalError(refused: Refused, isSql: boolean): unknown {
   });
   const isTodokeError =
     thrown?.error instanceof WriteRefused || thrown?.error instanceof DefinitionFault;
-  // The SQL function has thrown another error, which can be a rule or a bug. It is retried even if
-  // the handler catches it. The set lets the advice for the error say so.
+  // The SQL function has thrown another error, which can be a rule or a bug.
   if (!isFinal && reason === "definition_failed" && thrown && !isTodokeError)
     sqlFunctionRefusals.add(error);
   // Before a message is logged or stored, the payload's values are removed from its quoted pieces.

@@ -104,8 +104,7 @@ export async function finishAttempt(
         () => undefined,
         (error: unknown) => ({ error }),
       ));
-    // `thrown` is the handler's error, or that of the receipt. The argument of `end` says whether
-    // there is a receipt.
+    // `thrown` is the handler's error, or that of the receipt.
     if (thrown)
       return endWithoutReceipt(thrown, attempt, notification, carrier, logWarning).finally(() =>
         attempt.end(false),
@@ -147,10 +146,8 @@ async function endWithoutReceipt(
   // Log before the release, so that a crash cannot remove the refusal without this log line.
   if (triesRowsAgain) logWarning({ code: "refusal_removed" });
   const hasSent = sent.length > 0 || claim.sentBefore.sent_count > 0;
-  // An attempt that sends other ids than an earlier one is normally reported as lost work (see
-  // `warnOfChangedIds`). But after a wait on purpose, the next attempt may rightly send other
-  // events. `waited` tells it that this attempt, or an earlier one, has sent events and then
-  // waited.
+  // `waited` tells the next attempt that this one, or an earlier one, has sent events and then
+  // waited on purpose. That attempt may then send other events: see `warnOfChangedIds`.
   const waited = claim.hasWaited || (hasSent && (isRequestToWait(error) || triesRowsAgain));
   const released = claim.release({
     // If `remember` has a result that is not stored yet, the release stores it.

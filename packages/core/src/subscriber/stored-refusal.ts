@@ -32,7 +32,7 @@ export interface StoredRefusal {
   readonly isForFallback?: true;
   /** Only with `isForFallback`: a `send` or `remember` has followed since. */
   readonly isActedOn?: true;
-  /** An admin has erased the refusal. The notification can then never finish. */
+  /** An admin has erased the refusal. Each later `once` then throws `RefusalErased`. */
   readonly isErased?: true;
 }
 

@@ -46,8 +46,8 @@ export const isDue = (dueAt: string, { until, farFuture }: RoundContext): boolea
 
 interface RoundResult {
   /**
-   * The topic counts as available: SNS has accepted an entry, or has refused one permanently. The
-   * next round gets this value.
+   * The topic counts as available: SNS has accepted an entry in this run, or has refused one
+   * permanently.
    */
   readonly topicAccepts: boolean;
   /** The error, if nothing could be published because of the topic. */
@@ -118,7 +118,7 @@ export async function publishRound(
   // Decides whether a failure is the row's fault or an outage. It can be the row's fault if the
   // topic works, which is assumed in two cases:
   // - SNS has accepted another entry of this round.
-  // - The topic worked in the previous round, and this round has fewer than ten rows
+  // - The topic worked in an earlier round, and this round has fewer than ten rows
   //   (`PROBE_ROWS`). Ten failures without a success are an outage.
   const topicAccepts =
     withOutcome("sent", "unmarked").length > 0 ||
@@ -187,9 +187,9 @@ const findFirstError = (attempts: readonly Attempt[]): string | undefined =>
   attempts.flatMap(({ outcome }) => ("error" in outcome ? outcome.error : []))[0];
 
 /**
- * `attempts` counts the consumer's attempt, and then each claim. A failed attempt stores its error.
- * So a row with three attempts and no error was claimed by two runs that stored no result. It may
- * have crashed those runs.
+ * `attempts` counts the consumer's attempt, and then each claim. A claim removes `last_error`, and
+ * a failed attempt stores a new one. So a row with three attempts and no error was claimed at least
+ * twice, and the last of those runs stored no result. The row may have crashed that run.
  */
 const isSuspect = ({ attempts, last_error }: InboxRow): boolean =>
   last_error === undefined && attempts > 2 && attempts < limits.maxAttempts;

@@ -248,9 +248,9 @@ type MessageGroup = readonly DueKey[];
  * Until the topic has accepted something, a round has only ten rows. If none can be published, the
  * topic has an outage, and no other row is touched.
  *
- * A row is a "suspect" if earlier runs have claimed it, and have stored neither a success nor an
- * error. It may have crashed those runs. A round leaves such a row out, and reports it. The row
- * then goes last and alone, so that it cannot block the others.
+ * A "suspect" is a row that may have crashed earlier runs (`isSuspect` in round.ts). A round leaves
+ * such a row out, and reports it. The row then goes last and alone, so that it cannot block the
+ * others.
  */
 async function publishGroups(groups: readonly MessageGroup[], pass: Pass): Promise<PassEnd> {
   // For each group that is still in work: the index of its next row.

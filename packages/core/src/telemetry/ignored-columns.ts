@@ -4,8 +4,7 @@
 // condition refuses new types when it is full.
 //
 // The events of a type without a place are counted under `NO_TYPE`. A few columns keep such events
-// as examples, with their types. They are called "samples" here. A "suspect" is a type with
-// `isSuspect`.
+// as examples, with their types. They are called "samples" here.
 import { createHash } from "node:crypto";
 import type { AttributeValue } from "@aws-sdk/client-dynamodb";
 import { utf8Bytes } from "../base/text.ts";
@@ -91,8 +90,7 @@ export const HAS_ROOM = {
 };
 
 /**
- * The changes that add these counts to one counter row. Types that find no place are counted under
- * `NO_TYPE`.
+ * The changes that add these counts to one counter row.
  *
  * @param isMinute the row is that of a minute, which also stores times and samples
  * @param fullRow the row, if it is known to be full. Without it, the changes may take new places,

@@ -7,7 +7,7 @@
 // - `names`: each subscriber that has read the queue. It only grows, because old receipts stay.
 // - `created`: the subscribers that the function's current code creates.
 // - `names_as_of`: the value that the row's `finished_at` had when a name was last stored.
-// `finished_at` is when the subscriber last finished a message.
+//   `finished_at` is when the subscriber last finished a message.
 import type { TimeLeft } from "../base/time.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
 import type { ProgressColumns } from "../ops/columns.ts";

@@ -59,9 +59,8 @@ export function buildAlertMessage(
   if (alert.kind === "over") {
     const { title, href, afterwards, followed } = alert.known;
     const began = `${describeStart(alert.known)} · ${zone}`;
-    // `followed` says what has become of the rows of a group of dead letters. With
-    // `hasUnconfirmed`, some were sent again, and nothing shows that the subscriber has handled
-    // them.
+    // The problem's rows were sent again, and nothing shows that the subscriber has handled them
+    // all.
     if (followed?.hasUnconfirmed)
       return toMessage(
         alerts.unconfirmed + state.sentence(title),
@@ -73,7 +72,6 @@ export function buildAlertMessage(
     const isEndProven = parseAlertSubject(alert.subject).endsWith !== "silence";
     if (alert.isMarked)
       return toMessage(format.t().lostWork.marked + state.sentence(title), [began], "/activity");
-    // `afterwards` says what is left to do.
     return toMessage(
       (isEndProven ? alerts.over : alerts.silent) + state.sentence(title),
       [afterwards, began],

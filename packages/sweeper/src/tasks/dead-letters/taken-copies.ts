@@ -32,9 +32,8 @@ const REQUEST_BYTES = 5 * 1_024 * 1_024;
  * admin must discard it. The new failure is a dead letter of its own.
  *
  * The sweeper's import (import.ts) calls this function after it has read the queue, which it does
- * not do in every run. So an error here does not repeat in the next run, and the task does not
- * count as failing. No alert is lost: the dead letter stays open with its own alert. A redrive then
- * resolves it.
+ * not do in every run. So an error here usually fails the task for only one run, which sends no
+ * alert. None is needed: the dead letter stays open with its own alert. A redrive then resolves it.
  *
  * @param copied the ids of the rows whose copy is still in the queue
  * @param from only dead letters since this time are checked
