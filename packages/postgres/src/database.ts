@@ -17,11 +17,14 @@ export type IsolationLevel = (typeof ISOLATION_LEVELS)[number];
 /** Sends a statement of Todoke. @returns the rows */
 export type Query = (text: string) => PromiseLike<readonly unknown[]>;
 
-/** The transaction of one event. */
+/** One transaction, usually that of an event. */
 export interface TransactionRequest {
   /** Names the Todoke component. With the event id, it is the key of a receipt. */
   readonly component: string;
-  /** Without it, the transaction only reads, or tests the database. */
+  /**
+   * Undefined if the transaction records no event: it tests the database, checks whether producers
+   * have committed, or deletes old notifications. The last two write, so it is not read-only.
+   */
   readonly receipt: SqlReceipt | undefined;
   /** The time limit of the whole transaction. */
   readonly milliseconds: number;

@@ -181,7 +181,8 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
    * raise it.
    *
    * The sending continues until that count would be beyond Lambda's limit
-   * (`computeInheritedCount`). A slow stage has fewer shared batches, and takes longer.
+   * (`computeInheritedCount`), but at most for `MOST_STEADY_SECONDS`. A slow stage has fewer shared
+   * batches, and takes longer.
    */
   async function sendOrders(): Promise<void> {
     const sends: Promise<void>[] = [];
@@ -342,7 +343,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     const evidence = {
       history: earlier,
       beforeActions,
-      // A scan can see half of a transaction, so this repeats until two snapshots agree.
+      // A scan can see half of a transaction, so this tries to get two snapshots that agree.
       end: await takeStillSnapshot(recordSnapshot),
       hasSettled: hasSettled && hasSettledAgain,
       webhook,

@@ -97,15 +97,14 @@ async function prepare(run: CellRun): Promise<void> {
       ja: "レシートなし（バージョン 0.1 と同じ状態）",
     });
   }
-  // In minutes. The migration runs once an hour, and 15 are longer than every lease and grace
+  // In minutes. The migration runs once an hour, and 15 are longer than a sweep's lease and grace
   // period.
   if (tasks[task].actor === "sweeper") run.letTimePass(task === "migration" ? 60 : 15);
 }
 
 /**
- * Recognises the exchange (the request or the response of a call) at the cell's point. The point is
- * at the `nth` call of its step. The SDK's retries have the same request, so they do not count as
- * further calls.
+ * Recognises the exchange at the cell's point, which is at the `nth` call of its step. The SDK's
+ * retries have the same request, so they do not count as further calls.
  */
 function createPointMatcher({
   system,

@@ -214,8 +214,8 @@ async function startFunctions(
         batchSize,
         batchWindowSeconds: limits.batchWindowSeconds,
         redeliverySeconds: settings.redeliverySeconds,
-        // A pause that the function has set itself is kept, and not replaced by
-        // `redeliverySeconds`.
+        // With `quickRetries`, a pause that the function has set itself is kept, and not replaced
+        // by `redeliverySeconds`.
         hasOwnPause: ({ receiptHandle }) =>
           settings.quickRetries &&
           messaging.findHidden(queue, receiptHandle)?.changedSeconds() !== undefined,

@@ -186,8 +186,8 @@ function watchWrites(system: System) {
   const writtenTwice = new Set<string>();
   const handledTwice = new Set<string>();
   /**
-   * A key for each subscriber's receipt and each event's row that was written, to notice a second
-   * write.
+   * A key for each subscriber's receipt, and for each row that the consumer has written with an
+   * event, to notice a second write.
    */
   const written = new Set<string>();
   const tokens = new Set<unknown>();

@@ -42,8 +42,8 @@ export async function compareWithPublished(component: Answers, components: reado
       if (definitions === undefined || !Array.isArray(handlers) || subscription.isFilterDenied)
         return [];
       // `missed`: published types that the subscriber wants under an old or misspelled name.
-      // `notes`: other handlers whose type is never published, and types in its filter without a
-      // handler.
+      // `notes`: other handlers whose type is never published, and published types in its filter
+      // that have no handler.
       const { missed, notes } = compareHandlers(
         { handlers, types: subscription.types },
         definitions,

@@ -246,8 +246,8 @@ export function declareTodoke(
     declarePart("Dynamo", toInboxLinkName(subscriber), subscriberInbox, transforms.inbox);
     return declared.resource.instance;
   });
-  // `Unknown` is a value that only AWS has. A function that links the component gets the
-  // placeholder instead: a URL at which no queue answers.
+  // `Unknown` is a value that only AWS has. If the component does not run here, a function that
+  // links it gets the placeholder instead: a URL at which no queue answers.
   const placeholder = { queue: `http://127.0.0.1:1/${name}-does-not-run` };
   return { properties: new Unknown({ placeholder }) };
 }

@@ -155,8 +155,8 @@ function parseFramedTables(lines: readonly Line[], firstRule: number): PrintedTa
   assertTitle(lines.slice(0, firstRule));
   const tables: PrintedTable[] = [];
   /**
-   * For the table that is being read: the lines after each of its rules. A whole table is `[header,
-   * rows, []]`, or `[rows, []]` without a header. The empty part follows its last border.
+   * For the table that is being read: the lines after each of its rules. A whole table is
+   * `[header, rows, []]`, or `[rows, []]` without a header. The empty part follows its last border.
    */
   let parts: Line[][] = [];
   const closeTable = () => {

@@ -38,7 +38,6 @@ import { RunAgainDialog } from "./run-again.tsx";
  *   too, a checkbox switches between the two.
  */
 interface Props extends Selection {
-  /** Undelivered notifications. */
   readonly letters?: Extract<JobBody, { letters: unknown }>["letters"] | undefined;
   readonly onSent?: (() => void) | undefined;
   readonly onClose: () => void;
@@ -246,7 +245,8 @@ function SendForm(
           lineOf={formatForecastLine}
           hasCounts={isMany()}
         />
-        {/* A replay leaves out the events that have a receipt. The other actions send them, and the subscriber decides whether to skip them. */}
+        {/* A replay leaves out the events that have a receipt. The other actions send them, and the
+            subscriber decides whether to skip them. */}
         <Show when={!isReplay() && countWith("handled") > 0}>
           <p class="quiet small">{words().byLastRun}</p>
         </Show>

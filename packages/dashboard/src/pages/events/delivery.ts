@@ -62,7 +62,7 @@ export function describeDelivery(
     const title = words.delivery.reopened(subscriber);
     return { tone: "accent", title, note: words.notSeen.reopened, at, error: undefined };
   }
-  // An operator can rerun a handler that has succeeded ("Repeat handler" on the page). "2 attempts"
+  // An admin can rerun a handler that has succeeded ("Repeat handler" on the page). "2 attempts"
   // would then suggest that the first one has failed, so the text says "Started 2 times".
   const wasRerun = attempts !== 1 && steps.some((step) => isRerunOfDelivery(delivery, step));
   const formatAttempts = wasRerun ? t().runAgain.starts : words.steps.attempts;

@@ -161,8 +161,8 @@ type PolledDeliveries = ReturnType<typeof pollDeliveries>;
 export function createDeliveries(detail: () => EventDetail | undefined) {
   const sentId = createMemo(() => {
     const { event_id, event, timeline, receipt } = detail() ?? {};
-    // Without `event`, the inbox row is gone, and the event counts as sent. But if `todoke
-    // mark-applied` has stored the receipt, Todoke has never published it.
+    // Without `event`, the inbox row is gone, and the event counts as sent. But if
+    // `todoke mark-applied` has stored the receipt, Todoke has never published it.
     const wasSent = event ? timeline?.some(({ kind }) => kind === "sent") : !receipt?.marked;
     return wasSent ? event_id : undefined;
   });

@@ -97,8 +97,8 @@ function hasWaited(judge: Judge, event: SentEvent, row: Row, by: Process): boole
 }
 
 /**
- * The most crashes that the consumer `by` can rightly have counted for this message. Each process
- * counts a crash in advance, and clears it if it survives. The count can remain if:
+ * The most crashes that the consumer `by` can rightly have counted for this message. A crash that
+ * a process has counted in advance can remain if:
  *
  * - the process was killed, or a call to DynamoDB failed (`hadStorageFault`);
  * - it ran at the same time as another process, which could read the count before it was cleared;
