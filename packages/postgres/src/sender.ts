@@ -44,8 +44,7 @@ export function createSenderTransaction(candidate: unknown): SenderTransaction {
     const rows = await query(
       begin + buildInsertStamp(key, eventType, buildInTransactionCheck(transactionId)),
     );
-    // The statement returns one text: the number of inserted rows, the transaction's id, the time
-    // and the table's identity.
+    // `buildInsertStamp` describes this text.
     const text = String(Object.values(asObject(rows.at(-1)))[0]);
     const [, insertedCount, id = "", at = "", identity = ""] =
       /^(\d) (\d+) (\S+) (.+)$/s.exec(text) ?? [];

@@ -263,13 +263,12 @@ async function classifyWriteError<Tx>(
   tx: Tx,
   transaction: Transaction<Tx>,
 ): Promise<TransactionFailure> {
-  // NotYet is checked first. The function may catch an SQL error, such as a missing foreign key,
-  // and throw NotYet instead. The transaction is then aborted, but the event must wait.
-  // The same holds for RetryAfter.
+  // The function may catch an SQL error, such as a missing foreign key, and throw its own error
+  // instead. The transaction is then aborted, but after NotYet or RetryAfter the event must wait.
+  // So these are checked first.
   if (error instanceof NotYet || error instanceof RetryAfter) return classifyDefinitionError(error);
   const failure = await findCause(error, tx, transaction);
-  // The function may catch an SQL error, such as a violated constraint, and throw its own refusal
-  // instead. That SQL error is the hidden failure. A "rule" is a deliberate refusal of the rows, as
+  // The caught SQL error is the hidden failure. A "rule" is a deliberate refusal of the rows, as
   // opposed to a mistake in a statement. `isRule` says that the thrown error is one.
   const isRule = isRefusalOfApp(error);
   const hiddenFailure =

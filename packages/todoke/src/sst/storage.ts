@@ -171,8 +171,8 @@ function withTagsAndOneEncryption(
 }
 
 /**
- * Refuses a queue whose dead-letter queue has the other type (FIFO or standard), after all
- * transforms. It covers the cases that `checkQueueTypes` cannot know beforehand.
+ * The check of `checkQueueTypes` after all transforms, for the cases that it cannot know
+ * beforehand.
  */
 function checkTransformedTypes(name: string, queue: aws.sqs.QueueArgs): void {
   $output({ isFifo: queue.fifoQueue, policy: queue.redrivePolicy }).apply(({ isFifo, policy }) => {
@@ -184,7 +184,7 @@ function checkTransformedTypes(name: string, queue: aws.sqs.QueueArgs): void {
 /** A queue, and whether it is FIFO unless a transform changes that. */
 type TypedQueue = readonly [sst.aws.Queue, $util.Input<boolean | undefined>];
 
-/** Refuses a queue whose dead-letter queue has the other type. */
+/** Refuses a queue whose dead-letter queue has the other type (FIFO or standard). */
 export function checkQueueTypes(
   name: string,
   queue: TypedQueue,
