@@ -68,8 +68,8 @@ function mayBeSameThrow(a: Group, b: Group, { factsOf }: Surroundings): boolean 
 /**
  * Finds a deploy that may have fixed the group: the first deploy of new code after `time`.
  *
- * @returns its time. Undefined if there is none, or if the same `throw` may have started a new
- * group since, which would mean that it is not fixed.
+ * @returns its time. Undefined if there is none, if no deploy can fix the group's reason, or if the
+ * same `throw` may have started a new group since.
  */
 function findDeployAfter(time: number, group: Group, surroundings: Surroundings) {
   const { groups, deploys } = surroundings;
@@ -180,8 +180,8 @@ async function findLikelyDeploy(group: Group, surroundings: Surroundings) {
 }
 
 /**
- * Finds a deploy that has fixed the group, although the last failure came seconds after it. That
- * failure was of the old code if the type has had successes since.
+ * Finds a deploy that may have fixed the group, although the last failure came seconds after it.
+ * That failure is taken to be of the old code if the type has had successes since.
  *
  * @returns the time of the deploy
  */

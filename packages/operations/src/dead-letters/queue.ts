@@ -118,9 +118,8 @@ export async function importQueueMessages(
     for (const { row } of kept) findings.copied.add(row.message_id);
     findings.removed.push(...removed.map(({ row }) => row));
 
-    // A full batch of one FIFO group hides the group's later messages. If a copy is removed, the
-    // group moves on by itself. Otherwise it is a long group: its copies are in the way, and are
-    // sent to its end.
+    // If a copy is removed, a long group moves on by itself. Otherwise its copies are in the way,
+    // and with `readsLongGroups` they are sent to its end.
     const groups = new Set(messages.map(getMessageGroupId));
     const isFullOfOneGroup = messages.length === limits.queueBatchEntries && groups.size === 1;
     if (readsLongGroups && url.endsWith(".fifo") && isFullOfOneGroup && removed.length === 0) {

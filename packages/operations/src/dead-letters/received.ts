@@ -217,7 +217,8 @@ const FAILURE_ATTRIBUTE = /^(RequestID|ErrorCode|ErrorMessage|AWS\..*)$/;
  *    `given_up_in`, and its attributes have the error.
  * 3. SNS or Lambda could not deliver it, so it names no queue. Lambda's attributes have the error.
  *
- * If its label names an existing undelivered row, the message is only that row's copy.
+ * A message whose label names an existing undelivered row is only that row's copy, unless SQS has
+ * moved it.
  */
 export async function readUndeliveredMessages(
   messages: readonly Message[],
@@ -236,11 +237,10 @@ export async function readUndeliveredMessages(
     );
     const attempt = attempts.get(message);
     const label = parseLabel(message);
-    // SQS names the queue from which it moved a message, and a subscriber names the one in which it
-    // gave up. Otherwise SNS has put the message here, and its envelope names the subscription.
     const movedFrom = message.Attributes?.DeadLetterQueueSourceArn ?? attempt?.queueArn;
     const isMoved = movedFrom !== undefined;
     const queueArn = movedFrom ?? label?.given_up_in;
+    // If the message names no queue, SNS's envelope names the subscription.
     const subscriptionArn = /"UnsubscribeURL"\s*:\s*"[^"]*SubscriptionArn=([^"&]+)/.exec(body)?.[1];
     const subscription = subscriptions.find((candidate) =>
       queueArn ? candidate.endpoint === queueArn : candidate.subscriptionArn === subscriptionArn,

@@ -123,7 +123,7 @@ async function changeRows(rows: Rows, { job, context, timeLeft }: Worker, change
   const { id, action, actor, reason } = job;
   const at = isoTime(context.clock());
   const selected = new Map(rows.map((row) => [row.message_id, row]));
-  // Gets the row as it is stored now. Undefined leaves it unchanged.
+  // `row` is the row as it is stored now. Returning undefined leaves it unchanged.
   const decide = (row: DeadLetterRow | undefined) => {
     const { status, copy_id } = selected.get(row?.message_id ?? "") ?? {};
     if (row === undefined || row.status !== status) return undefined;

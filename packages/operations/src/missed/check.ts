@@ -49,10 +49,7 @@ const COLUMNS = [
 const SAVE_MILLISECONDS = 2_500;
 const FILTER_REREAD_MILLISECONDS = 10 * 60_000;
 
-/**
- * What the overview of this run has read. The queues must be read before the receipts. Otherwise a
- * notification that is handled between the two reads would be in neither.
- */
+/** What the overview of this run has read. The queues must be read before the receipts. */
 export interface Reading {
   readonly overview: c.Overview;
   readonly facts: MessagingFacts & { readonly sweeper: { readonly runs: readonly SweepRun[] } };

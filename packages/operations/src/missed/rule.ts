@@ -22,9 +22,9 @@ import type { QueueFacts } from "../retrying/queue-facts.ts";
 const MINUTE = 60_000;
 /** A notification can count as missed this long after it was sent: 20 minutes. */
 export const MISSED_AFTER_MILLISECONDS = limits.missedAfterSeconds * 1_000;
-/** A handler that follows the first event of a new type within this hour was meant to get it. */
+/** A guess: a new type's first event was meant for a handler that follows it within this hour. */
 const LATE_HANDLER_MILLISECONDS = limits.lateHandlerSeconds * 1_000;
-/** A handler that returns within these seven days was removed by mistake. */
+/** A guess: a handler that returns within these seven days was removed by mistake. */
 const RETURNING_HANDLER_MILLISECONDS = daysToSeconds(limits.returningHandlerDays) * 1_000;
 /** After a deploy, Lambda can run the old code for this long. */
 const OLD_CODE_MILLISECONDS = MINUTE;

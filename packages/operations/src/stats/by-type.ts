@@ -57,8 +57,6 @@ export async function readTypeFigures(
     countOpen("undelivered", context),
     countRetrying(cache, context),
   ]);
-  // Each type that the app has recorded is listed. Of the other ignored types, only the most
-  // frequent are.
   const ignored = sumIgnored(counted.inRange, (name) => counted.lasts.has(name));
   const names = new Set(
     [counted.types, counted.lasts, ignored.all, deadLetters, undelivered, retrying.types].flatMap(

@@ -15,8 +15,8 @@ import { NOT_PROBED, type Probed } from "../facts.ts";
 const HEALTHY_MILLISECONDS = 10_000;
 const FAILING_MILLISECONDS = 3_000;
 /**
- * While the consumer is stalled, the sweeper probes it in each run, so once a minute. After a
- * longer gap, a failure may be that of a new outage, so the earlier failures are forgotten.
+ * If the app has alerts, the sweeper probes a stalled consumer once a minute. After a longer gap, a
+ * failure may be that of a new outage, so the earlier failures are forgotten.
  */
 const GAP_MILLISECONDS = 150_000;
 /** Longer than the 10 seconds that Lambda allows for a start. */
@@ -91,13 +91,12 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
     // deploy, and each rejected probe counts as an error.
     const isRejected = lastProbe?.isRejected && !consumer?.live;
     if (consumer && ((isDue && !isRejected) || deployedAt !== lastProbe?.deployedAt)) {
-      // Only the request that starts a probe has patience. One that finds it running has none.
       const patience = probeInFlight ? 0 : LIVE.patienceMilliseconds;
       probeInFlight ??= probe(consumer, deployedAt).finally(() => {
         probeInFlight = undefined;
       });
-      // While `sst dev` is stopped, this request waits only briefly. A later request gets the
-      // result.
+      // While `sst dev` is stopped, the request that starts a probe waits only briefly, and one
+      // that finds it running does not wait. A later request gets the result.
       await (probed.isDevStopped ? Promise.race([probeInFlight, wait(patience)]) : probeInFlight);
     }
     // A recovery explains why messages still wait for their retry. Without messages, it is dropped.

@@ -29,7 +29,7 @@ export async function readUnfinishedChecks(
       subscriber,
       from,
     } as const;
-    // The newest missed notification that was sent again. The check can find more of the same loss.
+    // The newest resolved row stands for the loss, of which the check may still find more.
     const { rows } = await queryRows(filter, { limit: 1 }, context);
     return (await canFindMoreMissed(rows, facts, context)) ? [subscriber] : [];
   }

@@ -6,10 +6,8 @@
 // if it has waited or failed for too long, or if its backlog keeps growing. It is `slow` if it
 // flows, but more than a batch waits for long. A cause with the severity `info` needs no action.
 //
-// `judgeFailures` gives retrying events their severity: critical if they can explain a stall, a
-// warning if they are overdue or can explain being behind, and otherwise `info`. `probed` is what
-// the probes of the consumer have found. `describeHeldGroups` counts the FIFO groups and messages
-// that wait behind some failures.
+// explain.ts gives retrying events their severity. `probed` is what the probes of the consumer have
+// found.
 //
 // The API has its own names for some terms: `not_announcing` means not publishing, `stale` means
 // overdue, and `parked` means stopped.
@@ -131,7 +129,6 @@ function describeRecording(situation: Situation): c.Cause[] {
     isUrgent(cause) ? failures : [],
   );
   const { state, slow, oldest_at } = queue.progress;
-  // The consumer is stalled, or behind for another reason than the failures that are reported.
   if (state === "stalled" || isBehindBesides(reportedFailures, queue))
     return [...causes, ...describeUnexplainedDelay(situation, reportedFailures)];
   if (slow && causes.length === 0)

@@ -44,9 +44,9 @@ export function findOutageSource({ reason, dependency }: FailedRetry): c.Source 
  * 2. The consumer's retrying events: `failures`.
  * 3. For SNS, the consumer's last failure to publish, and the sweeper's runs.
  *
- * A later success ends an outage. The consumer reports no successes, so they are taken from the
- * newest inbox rows, from sweeps that have sent something, and from `probed.recovered`: when a
- * failing service passed a probe again.
+ * For 2 and 3, a later success ends the outage. Successes are taken from the newest inbox rows,
+ * from sweeps that have sent something, and from `probed.recovered`: when a failing service passed
+ * a probe again.
  */
 export function findOutages(
   { probed, backlog, sweeper: { runs }, publishFailure, newestRows: newest, now }: Facts,

@@ -84,7 +84,6 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
   const sample: Sample = {
     ...buildQueueSample(content, report ?? {}, partLimits),
     finished: subscriber && report?.finished,
-    // The function has reported nothing, so it may be one that never reports its progress.
     mayBeSilent: report === undefined && rows.length === 0,
   };
   const memory = observeSample(before[key], sample, partLimits, content.readAt, perMinute);
@@ -123,8 +122,7 @@ function mayBeStalling(
   snapshotAt: number,
 ): boolean {
   const attemptMilliseconds = computeAttemptLimit(partLimits);
-  // More work waits than pauses and known failures explain. `failedEarlier` counts the messages
-  // that began to fail before the last progress.
+  // More work waits than pauses and known failures explain.
   const hasWork = waiting - paused > Math.max(failedEarlier, isFailing ? 1 : 0);
   const isQuiet = at - finishedAt > Math.min(QUIET_MILLISECONDS, attemptMilliseconds);
   return hasWork && isQuiet && snapshotAt < stuckSince + attemptMilliseconds;

@@ -6,7 +6,8 @@
 // only after its first attempt. So the number of the newest waits is guessed.
 //
 // `buildQueueSample` sorts the rows into waits, current pauses and failures. `countHeld` then turns
-// the held rows into a number of messages, with that guess.
+// the held rows into a number of messages, with that guess. `Sample` in progress.ts explains each
+// field of the result.
 import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
@@ -81,15 +82,12 @@ export function buildQueueSample(
   return {
     // Delayed messages do not count, because the producer has asked for the delay.
     waiting: visible + in_flight,
-    // The messages that wait on purpose. `paused` has those that only pauses hold.
     onPurpose: heldByWaits.messages,
     paused:
       pauseRequests.length > 0
         ? Math.max(0, heldInTotal.messages - heldByWaits.messages)
         : undefined,
     guessed: heldInTotal.guessed,
-    // How many held messages were still in their first attempt at this time. They looked stuck
-    // then, but got their row within the timeout.
     countFirstAttempts: (at) => {
       const [from, until] = [isoTime(at), isoTime(at + computeAttemptLimit(partLimits))];
       const gotRowInTime = [...held].filter(({ first_at }) => first_at > from && first_at <= until);
@@ -102,16 +100,13 @@ export function buildQueueSample(
     retrying: rows.length,
     finishedAt: report.finished_at,
     isFailing: failures.length > 0,
-    // The messages that began to fail before the last progress.
     failedEarlier: countRetryMessages(failures) - countRetryMessages(failuresSinceProgress),
-    // Set only if several messages have begun to fail since the last progress.
     failingSince:
       countRetryMessages(failuresSinceProgress) > 1
         ? Date.parse(summarizeFailures(failuresSinceProgress).since)
         : undefined,
     overdueSince: overdue.length > 0 ? Date.parse(summarizeFailures(overdue).since) : undefined,
     oldest: queue.oldest,
-    // The oldest message may be one that waits on purpose.
     isAgeOfWait: delayed > 0 || heldByWaits.holdsGroup || isWaitInQueueAge,
   };
 }

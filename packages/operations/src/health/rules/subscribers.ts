@@ -22,8 +22,6 @@ export function judgeSubscriber(
   const queue = queues.find(({ key }) => key === queueArn);
   const progress = queue?.progress;
   const failing = queue && summarizeSubscriberErrors(queue);
-  // A note names a handler whose type is never published, or a type in the filter without a
-  // handler.
   const { notes = [] } = handlerComparisons.get(queueArn) ?? {};
   const chooseState = (): c.Subscriber["state"] => {
     if (!isConfirmed) return "unconfirmed";

@@ -3,9 +3,9 @@
 // "quiet" while it refuses nothing. The problem ends when the webhook has accepted a request again,
 // and has been quiet for long enough.
 //
-// Hours without requests do not end the problem, because a webhook may get one request a day. All
-// ages count until the sweeper's last read of CloudWatch, so no problem ends while CloudWatch is
-// not read.
+// Without an accepted request, a named webhook must be quiet for three days, because it may get
+// only one request a day. All ages count until the sweeper's last read of CloudWatch, so no problem
+// ends while CloudWatch is not read.
 import { isoTime } from "@todoke/core/base/time";
 import type { WebhookRefusals } from "@todoke/core/ops/columns";
 import type * as c from "../../contract.ts";
