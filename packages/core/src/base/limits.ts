@@ -46,9 +46,10 @@ export const limits = {
   missingRowMaxReceives: 3,
 
   /**
-   * A waiting event gets three new tries after a pause or an outage, but only this many times in a
-   * row. On an overloaded consumer, many tries come as late as after a pause. Without a limit, the
-   * waiting events would never leave, and could be what overloads it.
+   * A "gap" is a time in which a waiting event was not tried, as in a pause or an outage. After a
+   * gap, the event gets three new tries, but only this many times in a row. An overloaded consumer
+   * is so late that each try looks like the end of a gap. Without a limit, its waiting events would
+   * never become dead letters, and they could be the cause of the overload.
    */
   maxGaps: 10,
 
@@ -67,7 +68,11 @@ export const limits = {
   /** After this, `load()` is aborted and its event is retried. */
   loadTimeoutMilliseconds: 10_000,
 
-  /** An event whose rows keep changing becomes a dead letter when this many loads have refused it. */
+  /**
+   * If the app's code refuses an event because of rows that `load()` has read, those rows may have
+   * changed between its reads. So the consumer runs `load()` again. If the rows differ each time,
+   * the event becomes a dead letter at this many refusals.
+   */
   maxRefusedLoads: 5,
 
   /**
@@ -119,10 +124,16 @@ export const limits = {
    */
   missedAfterSeconds: 20 * 60,
 
-  /** A guess: a handler that follows the first event of a new type within this time was meant to get it. */
+  /**
+   * If a subscriber's handler is deployed within this time after the first event of a new type, the
+   * check for missed notifications guesses that the handler was meant to get the earlier events.
+   */
   lateHandlerSeconds: 3_600,
 
-  /** A guess: a handler that returns within this time of its first skipped event was rolled back. */
+  /**
+   * If a removed handler is deployed again within this time after its first skipped event, that
+   * check guesses that the removal was a mistake, and reports the skipped events.
+   */
   returningHandlerDays: 7,
 
   /**

@@ -80,8 +80,9 @@ export function fingerprinted(content: Content): Fingerprinted {
       if (hasIdentity ? hasSameFingerprint : storedTextHash === textHash) return undefined;
       // The first copy may have been recorded before the definition had an `identity()`, so the
       // payload's fingerprints count too. But not if the stored fingerprint is itself of an
-      // identity. That identity can equal the whole payload, and an event whose identity has one
-      // more field would then pass as a duplicate.
+      // identity. For example, the stored identity is `{ id: 1 }`. This event has the payload
+      // `{ id: 1 }`, and its identity also has a tenant from the envelope. The identities differ,
+      // but the payload would match.
       const otherFingerprints =
         hasIdentity && storedFieldsAndMarker.includes(OF_IDENTITY)
           ? []
@@ -92,12 +93,12 @@ export function fingerprinted(content: Content): Fingerprinted {
       // The fingerprints agree. What is left is the fields outside the payload, which only a digest
       // has.
       if (stored.digest === undefined) return undefined;
-      if (
-        readsLater
-          ? matchesStoredFields(reading, storedFields)
-          : fieldsAgree(storedFields, fieldHashes)
-      )
-        return undefined;
+      // If the definition has run completely, `fieldHashes` has what it reads. Otherwise the stored
+      // fields must be looked up in the message itself.
+      const hasSameFields = readsLater
+        ? messageHasStoredFields(reading, storedFields)
+        : sharedFieldsAgree(storedFields, fieldHashes);
+      if (hasSameFields) return undefined;
       return describeDifference("a field outside the payload that the definition reads");
     },
   };
@@ -166,7 +167,7 @@ const hashTogether = (reads: FieldReads): string =>
 
 function hashReadFields({ reads, reading, readsLater }: Content): string[] {
   if (reads.size <= MAX_FIELDS) return hashFields(reads);
-  // If more may be read later, all fields are hashed, because `matchesStoredFields` must compute
+  // If more may be read later, all fields are hashed, because `messageHasStoredFields` must compute
   // the same hash without running the definition.
   return [hashTogether(readsLater ? allFields(reading) : reads)];
 }
@@ -176,10 +177,12 @@ function hashReadFields({ reads, reading, readsLater }: Content): string[] {
  * hashes each field of this message that could have been read, and looks the stored ones up there.
  * A field that this message lacks matches a stored one without a value.
  */
-function matchesStoredFields(reading: Reading, stored: readonly string[]): boolean {
+function messageHasStoredFields(reading: Reading, stored: readonly string[]): boolean {
   if (stored.length === 0) return true;
   const possibleFields = [
+    // What a definition can read field by field.
     ...hashFields(possibleReads(reading, MAX_FIELDS)),
+    // What counts as read if Todoke could not watch the reads, or if there were too many.
     ...hashFields(allFields(reading)),
     hashTogether(allFields(reading)),
   ];
@@ -194,7 +197,7 @@ function matchesStoredFields(reading: Reading, stored: readonly string[]): boole
  * has read the first differing field from both, so that is found. If all shared fields agree, a
  * deploy has changed what the definition reads, and the event is still a duplicate.
  */
-function fieldsAgree(stored: readonly string[], current: readonly string[]): boolean {
+function sharedFieldsAgree(stored: readonly string[], current: readonly string[]): boolean {
   if ([...stored, ...current].some((field) => pathOf(field) === ALL_FIELDS)) {
     return stored.join() === current.join();
   }

@@ -116,9 +116,9 @@ interface OwnBody {
   /** A message body that holds only this element. Its dead letter stores it for a redrive. */
   readonly text: string;
   /**
-   * The text whose hash is in the ids of the element's dead letter and retry row, if that is not
-   * `text`. It is set if SNS's envelope was rebuilt around the element, and is `text` without SNS's
-   * subject, id and time.
+   * The ids of the element's dead letter and retry row have a hash of `idText`, or else of `text`.
+   * It is set if one SNS message has several elements. Each `text` then has a copy of SNS's envelope,
+   * and `idText` is the same without SNS's subject, id and time.
    *
    * Version 0.5 has stored dead letters under those ids. With another id, a redelivery after an
    * upgrade would miss its dead letter, and could apply the event.
@@ -165,10 +165,10 @@ export type Split = (payload: Json, message: Message) => Json | undefined;
  * The app's functions that help to read a body. They never get an element of a top-level array, or
  * of `split`'s result.
  */
-interface Readers {
+interface AppFunctions {
   readonly split?: Split | undefined;
   readonly decode?: Decode | undefined;
-  /** Gets the values that change when their results are written as JSON. */
+  /** Is called if a result of `split` or `decode` has a value that JSON would change. */
   readonly warn?: Warn | undefined;
 }
 
@@ -181,7 +181,7 @@ export const EVENT_TYPE_ATTRIBUTE = "event_type";
 /** Takes the events out of one SQS message. docs/messages.md lists the envelopes. */
 export function unwrap(
   record: QueueRecord,
-  readers: Readers = {},
+  appFunctions: AppFunctions = {},
 ): Unwrapped & { readonly stamp?: Stamp } {
   const body = plainBody(record);
   if (body === undefined) {
@@ -200,19 +200,21 @@ export function unwrap(
   try {
     const stamped = parseStamp(body);
     const unwrapped = withPlace(
-      unwrapText(stamped?.body ?? body, { attributes }, readers),
+      unwrapText(stamped?.body ?? body, { attributes }, appFunctions),
       findFollowUpPlace(causedBy) ?? findPlaceAfterNotification(body, textAttributes),
     );
     if (!stamped) return unwrapped;
-    // The stamp names the producer's transaction. `merge` makes the stamped body the `text` of a
-    // single event. So its dead letter keeps the stamp, and a redrive checks again whether that
-    // transaction was committed.
-    return { ...merge([{ unwrapped, text: body }]), stamp: stamped.stamp };
+    // The stamp names the producer's transaction. The dead letter keeps the stamp, so that a redrive
+    // checks again whether that transaction was committed.
+    return { ...withBody(unwrapped, body), stamp: stamped.stamp };
   } catch {
     // JSON.stringify overflows the stack on deep nesting. Throwing would fail the whole batch.
     return refuse("unreadable_envelope", "The body is nested too deeply");
   }
 }
+
+/** If a message holds only one element, `text` becomes the body of that element's dead letter. */
+const withBody = (unwrapped: Unwrapped, text: string): Unwrapped => merge([{ unwrapped, text }]);
 
 /**
  * Gives each event its place in a chain of events that cause each other. If several envelopes state a
@@ -223,10 +225,14 @@ function withPlace(unwrapped: Unwrapped, place: PlaceInChain | undefined): Unwra
   return { ...unwrapped, events: unwrapped.events.map((event) => ({ ...event, place })) };
 }
 
-function unwrapText(text: string, inherited: Inherited, readers: Readers = {}): Unwrapped {
+function unwrapText(
+  text: string,
+  inherited: Inherited,
+  appFunctions: AppFunctions = {},
+): Unwrapped {
   const body = parseJson(text);
   if (typeof body !== "object" || body === null) {
-    return unwrapEncoded(text, body, inherited, readers);
+    return unwrapEncoded(text, body, inherited, appFunctions);
   }
   if (isS3Pointer(body)) return refuse("not_an_object", S3_POINTER);
   if (Array.isArray(body) && (body.length === 0 || body.some(isElement))) {
@@ -238,11 +244,11 @@ function unwrapText(text: string, inherited: Inherited, readers: Readers = {}): 
   if (body.Event === "s3:TestEvent" && body.Service === "Amazon S3") {
     return { kind: "ignored", why: "s3:TestEvent" };
   }
-  if (isSnsEnvelope(body)) return unwrapSns(body, inherited, text, readers);
+  if (isSnsEnvelope(body)) return unwrapSns(body, inherited, text, appFunctions);
   if (Array.isArray(body.Records)) {
-    return unwrapRecords(body, body.Records, inherited, text, readers);
+    return unwrapRecords(body, body.Records, inherited, text, appFunctions);
   }
-  return splitEvent({ ...readEnvelope(body, inherited), text, json: text }, readers);
+  return splitEvent({ ...readEnvelope(body, inherited), text, json: text }, appFunctions);
 }
 
 /**
@@ -255,14 +261,15 @@ function unwrapEncoded(
   text: string,
   body: Json | undefined,
   inherited: Inherited,
-  { split, decode, warn }: Readers,
+  { split, decode, warn }: AppFunctions,
 ): Unwrapped {
   if (text.trim() === SES_GREETING) return SES_TEST;
   // `decoded` is a JSON text, a refusal (an object), or undefined if the format is unknown.
   const decoded = isEncodedTwice(body) ? body : decode && decodeBody(text, inherited, decode, warn);
   if (typeof decoded === "object") return { kind: "refused", ...decoded };
   if (decoded !== undefined) {
-    return merge([{ unwrapped: unwrapText(decoded, inherited, { split, warn }), text }]);
+    // The dead letter keeps the body as it was sent.
+    return withBody(unwrapText(decoded, inherited, { split, warn }), text);
   }
   if (body !== undefined) return refuse("not_an_object", NOT_AN_OBJECT);
   const advice = decode ? "decode() returned nothing for it" : "Other formats need decode()";
@@ -296,10 +303,10 @@ export function setupMessage({ body }: Pick<Message, "body">): NoEvent | undefin
   return { kind: "refused", reason: "unknown_type", detail, facts };
 }
 
-/** All readings of one event. */
-type Readings = Omit<UnwrappedEvent, "text" | "json">;
+/** An event with all its readings, and without its texts. */
+type EventReadings = Omit<UnwrappedEvent, "text" | "json">;
 
-function readEnvelope(body: JsonObject, inherited: Inherited): Readings {
+function readEnvelope(body: JsonObject, inherited: Inherited): EventReadings {
   const { detail, "detail-type": detailType } = body;
   const type = typeof body.type === "string" ? body.type : undefined;
   if (typeof detailType === "string") {
@@ -324,7 +331,7 @@ function readPlain(type: string | undefined, body: JsonObject, inherited: Inheri
     : { message, payload: body };
 }
 
-function readCloudEvent(type: string, body: JsonObject, inherited: Inherited): Readings {
+function readCloudEvent(type: string, body: JsonObject, inherited: Inherited): EventReadings {
   const { data, data_base64 } = body;
   const message = createMessage("cloudevents", type, body, inherited);
   if (data !== undefined && data !== null) {
@@ -336,7 +343,7 @@ function readCloudEvent(type: string, body: JsonObject, inherited: Inherited): R
 }
 
 /** Adds the reading `parsed`, if `data` is the JSON text of an object or an array. */
-function withParsedData(reading: Reading, data: Json | undefined): Readings {
+function withParsedData(reading: Reading, data: Json | undefined): EventReadings {
   const payload = parseStructure(data);
   return payload ? { ...reading, parsed: { ...reading, payload, payloadField: "data" } } : reading;
 }
@@ -364,7 +371,7 @@ function parseBase64(text: string): Json | undefined {
 }
 
 /** Calls the app's `split`. If that returns an array, its elements replace the event. */
-function splitEvent(event: UnwrappedEvent, { split, warn }: Readers): Unwrapped {
+function splitEvent(event: UnwrappedEvent, { split, warn }: AppFunctions): Unwrapped {
   const { payload, message, text } = event;
   const { attributes, sns } = message;
   try {
@@ -460,7 +467,7 @@ function unwrapSns(
   sns: SnsEnvelope,
   { attributes }: Inherited,
   text: string,
-  { split, decode, warn }: Readers,
+  { split, decode, warn }: AppFunctions,
 ): Unwrapped {
   const snsAttributes = readSnsAttributes(sns);
   const { [DEPTH_ATTRIBUTE]: _, ...publisherAttributes } = snsAttributes;
@@ -536,7 +543,7 @@ function unwrapRecords(
   records: readonly Json[],
   inherited: Inherited,
   text: string,
-  readers: Readers,
+  appFunctions: AppFunctions,
 ): Unwrapped {
   if (records.length === 0) return refuse("unreadable_envelope", "Records is empty");
   const objects = records.filter(isJsonObject);
@@ -546,7 +553,7 @@ function unwrapRecords(
   const [first] = objects;
   // This is the form in which Lambda gets a message from SNS.
   if (objects.length === 1 && isJsonObject(first?.Sns) && isSnsEnvelope(first.Sns)) {
-    return unwrapSns(first.Sns, inherited, text, readers);
+    return unwrapSns(first.Sns, inherited, text, appFunctions);
   }
   // Todoke removes payload values from the text of the app's errors. The app's code for one record
   // can read all records, in `message.body`, so the values of all must be removed. With
@@ -567,7 +574,7 @@ function unwrapRecords(
     return { message: { ...common, envelope: "aws", type }, payload: record, text: json, json };
   });
   return merge(
-    events.map((event) => ({ unwrapped: splitEvent(event, readers), text: event.text })),
+    events.map((event) => ({ unwrapped: splitEvent(event, appFunctions), text: event.text })),
   );
 }
 

@@ -157,7 +157,8 @@ function isHandlerLate(
 ): boolean {
   const isNewType = first_at > started_at + LATE_HANDLER_MILLISECONDS;
   if (!isNewType || since === undefined) return false;
-  return (listed_at || since) - first_at <= LATE_HANDLER_MILLISECONDS;
+  const deployedAt = listed_at || since;
+  return deployedAt - first_at <= LATE_HANDLER_MILLISECONDS;
 }
 
 /**
@@ -394,13 +395,13 @@ export const isUndeliveredRow = (
   row.subscriber === subscriber &&
   (row.event_type ?? eventType) === eventType;
 
-/**
- * Whether an undelivered row is about the repeated run of a handler. A row that was closed before a job
- * reopened the notification, or was closed by the earlier receipt, is about an earlier run.
- */
-export const isRowOfRerun = ({ closed_at, history }: DeadLetterRow, reopenedAt: number): boolean =>
-  closed_at === undefined ||
-  (Date.parse(closed_at) >= reopenedAt && history.at(-1)?.action !== "handled");
+/** Whether an undelivered row is about the repeated run of a handler, and not about an earlier run. */
+export function isRowOfRerun({ closed_at, history }: DeadLetterRow, reopenedAt: number): boolean {
+  if (closed_at === undefined) return true;
+  const wasClosedAfterReopening = Date.parse(closed_at) >= reopenedAt;
+  const wasClosedByEarlierReceipt = history.at(-1)?.action === "handled";
+  return wasClosedAfterReopening && !wasClosedByEarlierReceipt;
+}
 
 /**
  * Whether a notification that an operator has sent again was missed too. Call this only when that

@@ -93,9 +93,13 @@ export interface TriedNotification {
   readonly attributes: Readonly<Record<string, string>>;
 }
 
+// The type parameter `Use` of the two functions lets a call pass more than their earlier signatures
+// allowed. It has no effect at run time. `InCall`, in core's base/in-call.ts, explains it.
+
 /**
  * The type of an event's notification. It includes null only if one of the definitions may have no
- * notification. `Body & null` is null for such a definition, and `never` for the others.
+ * notification. `Body & null` is null for such a definition, and `never` for the others. If the type
+ * of the body is `unknown`, nothing is added.
  */
 type NotificationOf<Event extends EventType> =
   | TriedNotification

@@ -13,6 +13,7 @@ import { overview } from "../../state/session.ts";
 import { format, t } from "../../text/text.ts";
 import type { Filter } from "./filter.ts";
 
+/** The open problems of lost work for an event type. */
 export const findLostWorkCauses = (type: string | undefined): Cause[] =>
   (overview.data?.causes ?? []).filter(
     (cause) => hasAffectedEvents(cause) && cause.event_types?.[0] === type,
@@ -20,6 +21,9 @@ export const findLostWorkCauses = (type: string | undefined): Cause[] =>
 
 /** The note above the list of events, when the user came from a problem's card on the overview. */
 export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
+  // A problem's card links to its type, from `recorded_from` to `failed_at`. The first of these is
+  // when its oldest event can have been recorded. `since` and `failed_at` are the times of its first
+  // and its last warning. A filter without an end did not come from a card.
   const causesOfType = () => (props.filter.to ? findLostWorkCauses(props.filter.event_type) : []);
   /** The problems whose time range is exactly that of the filter, as after a click on their card. */
   const causes = () =>
@@ -34,7 +38,9 @@ export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
   const grownCause = () =>
     causesOfType().find(({ recorded_from = "", since = "", failed_at = "" }) => {
       const { from = "", to = "" } = props.filter;
-      return since <= to && (to < failed_at || from > recorded_from);
+      const hadBegun = since <= to;
+      const exceedsFilter = to < failed_at || from > recorded_from;
+      return hadBegun && exceedsFilter;
     });
   const formatCauseTitle = (cause: Cause) =>
     t().overview.state.sentence(formatLostWorkTitle(cause, format));

@@ -116,6 +116,7 @@ const matchesPayload = (body: string, payload: Payload): boolean =>
   (payload.type !== "counter.raised" || body.includes(`"by":${payload.by}}`));
 
 function checkReceipt(judge: Judge, { key, after }: Change): void {
+  // An event that a newer one has superseded writes no rows, and gets only a receipt.
   if (after?.superseded?.BOOL) {
     const versions = judge.versionsOf(readReceipt(after).event_id);
     if (!versions.some((event) => judge.isSuperseded(event))) {
@@ -124,6 +125,7 @@ function checkReceipt(judge: Judge, { key, after }: Change): void {
   } else if (!judge.recordings.keys().some((eventId) => receiptKey(eventId) === key)) {
     judge.violate("atomic", `${key} was written, but its event is not recorded`);
   }
+  // A payload in a receipt would be a JSON text, and would show as its escaped field `note`.
   if (JSON.stringify(after ?? {}).includes('note\\"')) {
     judge.violate("payloads expire", `${key} holds the payload`);
   }
@@ -228,6 +230,7 @@ function listExpectedWrites(
     case "visit.counted":
       return [raise(payload.counter, 1)];
     case "ticket.drawn":
+      // A ticket that was recorded without a notification has written nothing.
       return judge.isSilent(eventId) ? [] : [raise(payload.counter, 1), put(eventId)];
     default:
       return [];
