@@ -4,16 +4,16 @@ import { ownTables } from "@todoke/core/dynamodb/tables";
 import type { TopicUse } from "@todoke/core/telemetry/probe";
 import type { TodokeArgs } from "./args.ts";
 import { checkAlertTopic, checkQueue, warnOfSharedTopic } from "./checks.ts";
-import type { PartOptions } from "./part-options.ts";
-import { buildQueuePolicy } from "./permissions.ts";
-import type { Preflight } from "./preflight.ts";
 import {
   checkKeyForSns,
   checkQueueTypes,
   createQueue,
   createTable,
   createTopic,
-} from "./storage.ts";
+} from "./create-storage.ts";
+import type { PartOptions } from "./part-options.ts";
+import { buildQueuePolicy } from "./permissions.ts";
+import type { Preflight } from "./preflight.ts";
 
 /** The component that is being created. */
 export interface Component {

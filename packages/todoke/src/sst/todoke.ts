@@ -18,6 +18,7 @@ import { checkArgs, checkSubscriber, warn } from "./checks.ts";
 import { createChildTransformation } from "./children.ts";
 import { createApi, createConsumer, createSweeper } from "./component-functions.ts";
 import { createMessaging, createOwnTables } from "./component-storage.ts";
+import { checkKeyForSns, checkQueueTypes, createQueue, createTable } from "./create-storage.ts";
 import { warnOfRegionWithoutUrls } from "./function-urls.ts";
 import { watchGlobalTransforms } from "./global-transforms.ts";
 import { createPartOptions, type PartOptions, warnOfDistantInbox } from "./part-options.ts";
@@ -32,7 +33,6 @@ import { createPreflight, type Preflight } from "./preflight.ts";
 import { createReader } from "./reader.ts";
 import { reserveName } from "./reserved-names.ts";
 import { deriveRetryPolicy } from "./retries.ts";
-import { checkKeyForSns, checkQueueTypes, createQueue, createTable } from "./storage.ts";
 import { removeDependenciesOfUrn } from "./tree.ts";
 
 export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";

@@ -1,4 +1,4 @@
-// The tables, queues and topic that the component creates, with the app's transforms.
+// Creates one table, queue or topic, with the app's transforms.
 //
 // An app can change each of them in two ways: with the `transform` that it passes to Todoke, and
 // with a global `$transform`. A `$transform` sees the former in `args.transform`, and can call it,
