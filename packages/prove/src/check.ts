@@ -34,7 +34,7 @@ export function judgeCheck({ status, output }: Ended): { verdict: Verdict; quote
   const quotes = [
     `todoke check says:\n${takeLastLines(findings?.join("\n") ?? output, ERROR_LINES)}`,
   ];
-  // The command has succeeded, so the findings are warnings. They are quoted, because one can say
+  // If the command has succeeded, the findings are warnings. They are quoted, because one can say
   // that a function's access was not checked.
   if (status === 0 && findings)
     return { verdict: held("but with warnings, which are below"), quotes };

@@ -228,7 +228,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     say(
       `Waiting for the sweeper. A killed batch is delivered again after ${waits.visibilitySeconds} seconds`,
     );
-    // These events are sent only when the queues are empty.
+    // These events are sent when the queues are empty, or when the wait for that is over.
     const lastEvents = [...plan.resent, ...plan.retriedWhenIdle];
     const sent = valid.filter((event) => !lastEvents.includes(event));
     const refused = [

@@ -96,7 +96,6 @@ export const startTogether =
 
 export const startTwice = (turn: Turn): Turn => startTogether(turn, turn);
 
-/** @param why what the time is for */
 export const wait =
   (seconds: number, why: string): Turn =>
   (world) =>

@@ -1,5 +1,6 @@
 // The consumer of the app that `npm run prove` deploys. Each event can name a fault, such as a kill
-// after the commit, and this handler causes it.
+// after the commit. This file causes those at its own calls to AWS. events.ts and subscriber.ts
+// cause the others.
 import { parseJson } from "@todoke/core/base/json";
 import { asObject } from "@todoke/core/base/object";
 import { QUICK_PAUSES_SECONDS } from "@todoke/core/retrying/policy";
