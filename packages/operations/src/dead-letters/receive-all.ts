@@ -93,7 +93,6 @@ export async function receiveAll(
     return false;
   }
 
-  // One receiver for each hundred messages.
   const receivers = Math.min(limits.concurrency, Math.floor(depth / 100) + 1);
   const results = await Promise.allSettled(Array.from({ length: receivers }, receive));
   const batches = inBatches([...inFlight], { maxEntries: limits.queueBatchEntries });

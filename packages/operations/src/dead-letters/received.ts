@@ -157,8 +157,8 @@ export function classifyDeadLetterMessage(
   if (label.job_id !== undefined && !isLeftToSweeper) return "moved";
   if (isLabelWithoutRow(label)) return "old_version";
   if (!row) return "without_row";
-  // The message was left to the sweeper, and a row exists. If the sweeper had stored that row from
-  // this message, the row would be newer than the message. An older row has an earlier failure.
+  // A message that was left to the sweeper can already have a row. If the sweeper has stored that
+  // row from this message, it is newer than the message. An older row has an earlier failure.
   const wasSentBeforeRow = Number(message.Attributes?.SentTimestamp) < Date.parse(row.failed_at);
   if (isLeftToSweeper && !wasSentBeforeRow) return "new_failure";
   // A row keeps only its latest correction, and a copy may hold an earlier one.

@@ -2,11 +2,7 @@ import type { InboxRow } from "@todoke/core/inbox/row";
 import type * as c from "../contract.ts";
 import { computeEventState } from "./events.ts";
 
-/**
- * Converts an inbox row to the event that the API returns.
- *
- * @param now epoch milliseconds
- */
+/** @param now epoch milliseconds */
 export const toEvent = (row: InboxRow, now: number): c.Event => ({
   event_id: row.event_id,
   state: computeEventState(row, now),

@@ -81,7 +81,7 @@ export interface SweeperFacts {
   readonly intervalSeconds: number;
 }
 
-/** What the probes of this process have found. A probe invokes the consumer with an empty batch. */
+/** What the probes of this process have found. */
 export interface Probed {
   readonly failing: readonly (Signal & { readonly source: c.Source })[];
   /** When a source that had failed a probe passed one again. */

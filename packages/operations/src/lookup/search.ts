@@ -81,7 +81,6 @@ export async function lookUpEvents(
   };
 }
 
-/** Adds to each event where it is undelivered and where it is retrying. */
 const addUndeliveredAndRetrying = async (
   events: readonly c.Event[],
   context: OperationsContext,

@@ -5,7 +5,6 @@ import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import type { Reader } from "./readers.ts";
 
-/** Converts a stored retry row to the retrying event that the API returns. */
 export function toRetryingEvent(row: Stored<RetryColumns>, reader: Reader): c.RetryingEvent {
   const { message_id, event_id, event_type, reason, dependency, attempts } = row;
   const { first_at, last_at, next_at, deadline, error, waits_for, message_group_id } = row;

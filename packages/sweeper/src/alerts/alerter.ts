@@ -104,7 +104,6 @@ export function createAlerter(
     // Whether failed messages may still wait in SQS for the sweeper's import, and so be in no
     // group.
     const unread = findUnreadQueues(facts, context.queues.deadLettersSupplied);
-    // The lost work that an operator has marked as fixed.
     const marked = describeFixedLostWork(facts);
     return planAlerts(knownProblems, { overview, cards, ...groups, unread, marked, now: clock() });
   }

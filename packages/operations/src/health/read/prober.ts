@@ -1,5 +1,5 @@
-// A probe invokes the consumer with an empty batch. It tells the overview whether Lambda can run
-// the consumer, and whether the consumer can reach its databases.
+// A probe invokes the consumer without any real message. It tells the overview whether Lambda can
+// run the consumer, and whether the consumer can reach its databases.
 import { setTimeout as wait } from "node:timers/promises";
 import { errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";

@@ -32,7 +32,6 @@ export async function readSecondRound(
     completeQueue(eventQueue, memory, sources, context),
     ...subscriberQueues.map((queue) => completeQueue(queue, memory, sources, context)),
   ]);
-  // The consumer's progress, and its retry rows.
   const { progress, rows } = judgeQueue(queues[0], memory);
   const probed = await sources.probe({
     hasMessages: mayHaveMessages(eventQueue),

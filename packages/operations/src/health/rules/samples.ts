@@ -93,8 +93,8 @@ export function buildQueueSample(
       const gotRowInTime = [...held].filter(({ first_at }) => first_at > from && first_at <= until);
       return countRetryMessages(gotRowInTime.filter(({ sent_at = from }) => sent_at <= from));
     },
-    // If the waits hold FIFO groups back, the visible messages are already counted as held. Leaving
-    // them out a second time would hide those in flight.
+    // If waits or pauses hold FIFO groups back, the visible messages are already counted as held.
+    // Leaving them out a second time would hide those in flight.
     isAnswering: isAnswering && !heldInTotal.holdsGroup,
     taken: in_flight,
     retrying: rows.length,
