@@ -120,7 +120,7 @@ function gateTransaction(tx: DrizzleTransaction, gate: Gate): DrizzleTransaction
     "unsafe" in client ? gateSql(client, gate, { isLazy: false }) : gateClient(client, gate);
   Object.defineProperty(session, "client", {
     configurable: true,
-    // Todoke's statements and Drizzle's COMMIT use the same session, but must not pass the gate.
+    // Todoke's statements and Drizzle's COMMIT use the same session, but must bypass the gate.
     // They get the real client, and any other caller gets the gated one.
     get() {
       const caller = currentCaller();

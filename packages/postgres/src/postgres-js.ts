@@ -61,7 +61,6 @@ export function gateSql<Sql extends object>(sql: Sql, gate: Gate, { isLazy = tru
     return gateQuery(query, gate, file);
   };
   const gated = Object.assign((...args: unknown[]) => gateIfQuery(callWith(sql, args)), sql);
-  // `intercept` replaces a method. Its callback gets the original method and the arguments.
   for (const name of ["unsafe", "batch"])
     intercept(gated, name, (build, args) => gateIfQuery(build(...args)));
   // sql.file() takes the path first.

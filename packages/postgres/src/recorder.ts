@@ -229,13 +229,11 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
     const { failure, hasBegun } = result;
     const { thrown } = failure;
     switch (failure.kind) {
-      // Todoke has rolled back for its own reasons.
       case "repeat":
         continue;
       case "conflict":
         conflicts.set(slot, [...earlierConflicts, sql.describeError(failure.error)]);
         return;
-      // This event must wait, for example for a migration. Other events may succeed.
       case "waiting":
         return settleSlot({ ...createPostgresRetry(sql.describeError(failure.error)), thrown });
       case "unavailable":
@@ -389,9 +387,10 @@ async function transact(
   const request = { component, receipt, milliseconds, isolationLevel, warn: sql.warn };
   const failure = await database.transact(request, work);
 
-  // `sqlEnd` tells the caller whether the rows may be committed despite a failure. It is certain
-  // that nothing is committed if the function has not returned, because COMMIT follows it. A
-  // conflict at COMMIT is the server's response, so that is certain too.
+  // `sqlEnd` tells the caller whether the rows may be committed despite a failure. They are not if
+  // the function has started and not returned: there was no receipt, and COMMIT follows the
+  // function. A conflict at COMMIT is the server's response, so without a receipt that is certain
+  // too.
   const isRolledBack = isInFunction || (failure?.kind === "conflict" && !hasReceipt);
   if (hasBegun) slot.sqlEnd = isRolledBack ? "rolled-back" : "unknown";
   if (failure?.kind === "unavailable") unavailable.add(database);

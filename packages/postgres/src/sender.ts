@@ -30,7 +30,6 @@ import {
  * @throws SendRefused unless `candidate` is a transaction of one of the five clients
  */
 export function createSenderTransaction(candidate: unknown): SenderTransaction {
-  // `begin` is SQL that some clients can send before the insert: see `BEGIN` below.
   const { query, begin = "" } = detectClient(candidate);
   /** Postgres's id of the app's transaction, once it is known. */
   let transactionId: string | undefined;

@@ -99,11 +99,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     if (links !== Resource) throw new Error(`Not linked: ${Resource.ProcessedEvents.name}`);
     const startedAt = performance.now();
     // A probe is a direct invocation by the API, the sweeper or `todoke check`. It asks about the
-    // consumer, and handles no events. Its fields:
-    // - `definitions`: respond only with the event types, and test no database.
-    // - `check`: from `todoke check`. Also try every table, queue and topic.
-    // - `remember`: store whether this probe had a record, which an app's wrapper may need.
-    // - `types`: types that a wildcard has ignored. Respond with those that it no longer does.
+    // consumer, and handles no events.
     const probe = readProbe(event);
     if (probe?.definitions) {
       if (probe.remember) await saveNeedsRecord(dynamodb, tables.Ops, event.Records.length > 0);

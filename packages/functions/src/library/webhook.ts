@@ -92,7 +92,6 @@ async function reportNotAccepted(
   // Scanners send no signature or token, and must not raise the alarm.
   if (notAccepted.why === "no_signature" || notAccepted.why === "no_token")
     return log("webhook", "WARN", "refused", fields);
-  // Why the overview and the alarm cannot see this webhook. Undefined if they can.
   const uncounted = explainUncounted(to);
   if (notAccepted.why === "not_sent") log("webhook", "ERROR", "not sent", { ...fields, uncounted });
   else log("webhook", "WARN", "refused", { ...fields, uncounted });

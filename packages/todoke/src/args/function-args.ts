@@ -87,8 +87,8 @@ export function addArgs(first: AddedArgs, added: AddedArgs, whenResolved: WhenRe
 
 /**
  * Applies `transform.consumer`, `transform.sweeper` or `transform.api`. The transform gets empty
- * values for the `AddedArgs`. What it puts there is then added to Todoke's own values, so it cannot
- * remove those.
+ * values for the `AddedArgs`. What it puts there is then added to the values in `args`, so it
+ * cannot remove those.
  *
  * @param opts a function may change it
  */

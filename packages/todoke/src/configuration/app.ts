@@ -103,14 +103,11 @@ async function readComponent(
     alerts && findAlertsFault(alerts, (instance) => declarations.resources.get(instance)?.type);
   if (alertFault) fail(component.resource, alertFault);
 
-  // `toReader` gives the code and settings of a function that reads a queue. `OWN_LINKS` has the
-  // names of Todoke's links, which the app's links must not have.
   const consumer = {
     ...(await toReader(component.consumer, OWN_LINKS.consumer)),
     ...(await resolveConcurrency(args.maximumConcurrency, component.resource, declarations)),
   };
   await warnOfCycle(component, consumer, declarations);
-  // `running` has the components that the local system runs, in their order.
   const earlier = declarations.running.slice(0, declarations.running.indexOf(component));
   const subscribers: Record<string, AppFunction> = {};
   for (const [name, subscriber] of component.subscribers) {
@@ -177,8 +174,7 @@ export async function resolveApp(
   const [first, ...others] = await chooseComponents(declarations, choice);
   warnOfEqualNames(declarations, root);
   const reader = createFunctionReader(configuration);
-  // The reader fills both sets of tables as it reads functions. The system cannot start without
-  // those in `needed`. `reached` has each table that a function links, or names in a variable.
+  // The reader fills `needed` and `reached` as it reads functions.
   const { readCode, readSettings, needed, reached } = reader;
   const component = await readComponent(first, configuration, reader);
   const otherComponents: LocalComponent[] = [];

@@ -89,7 +89,6 @@ export async function resolveFunctionSettings(
       return !ownLinks.includes(target.name);
     },
   );
-  // `running` has the Todoke components that the local system runs.
   const linkedComponents = running
     .map((component) => component.resource)
     .filter((component) => linked.includes(component));

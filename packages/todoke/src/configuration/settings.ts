@@ -95,7 +95,6 @@ export async function checkSettings(
       name: resource?.name ?? "",
       isFifo: await resolve(planned?.fifoQueue),
       visibilitySeconds: Number(await resolve(planned?.visibilityTimeoutSeconds)),
-      // The queue's encryption key.
       key: await resolve(planned?.kmsMasterKeyId),
       // No transform has replaced the dead-letter queue that the queue was declared with.
       keepsDeadLetterQueue:
@@ -150,7 +149,7 @@ export async function checkSettings(
     });
     const runtime = await resolve(planned?.runtime);
     if (typeof runtime === "string") warn(findRuntimeWarning(name, runtime, keepsRuntime));
-    // The app has chosen one in the function's arguments, or a transform has replaced the list.
+    // The app has set `architecture`, or a transform has replaced the list `architectures`.
     const hasAppChosenArchitecture =
       withChosenArchitecture.has(name) || planned?.architectures !== architectures;
     if (!hasAppChosenArchitecture && args.architecture === "arm64") {

@@ -37,8 +37,7 @@ export function warnOfLayers(name: string, { layers, architectures }: Args): voi
 /** Shortens a timeout that is longer than the visibility timeout of the function's queue. */
 export function limitTimeoutToVisibility(queue: sst.aws.Queue, name: string, lambda: Args): Args {
   const timeouts = { seconds: lambda.timeout, most: queue.nodes.queue.visibilityTimeoutSeconds };
-  // `seconds` is the function's timeout, and `most` is the queue's visibility timeout. These
-  // defaults are AWS's.
+  // These defaults are AWS's.
   const timeout = $output(timeouts).apply(({ seconds = 3, most = 30 }) => {
     if (seconds <= most) return seconds;
     const isKept = isDeployedWithTimeout(name, seconds);
