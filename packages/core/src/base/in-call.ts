@@ -24,7 +24,12 @@ export type InCall<Use extends string, Value, Otherwise = never> = ({ call: Valu
   Otherwise
 >)[Lowercase<Use>];
 
-/** A parameter of the type `Options`, for which a call may also pass `Other`. */
+/**
+ * A parameter of the type `Options`, for which a call may also pass `Other`.
+ *
+ * The third argument of `InCall` repeats the fields of `Options`, so that a wrapper's
+ * `{ to, ...rest }` keeps them. See `withRest` in todoke/test/strict-types.test.ts.
+ */
 export type OrInCall<Use extends string, Options, Other> =
   | Options
   | InCall<

@@ -237,7 +237,6 @@ const BEHIND: Outcome = { kind: "given-back", why: "behind_a_failure", recorded:
 function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
   const { record, eventId, eventType, occurrence, wait, sentIn, content } = entry;
   const outcome = entry.published ?? toUnpublishedOutcome(entry);
-  // `counted` is set if the ignored event is counted under its type.
   const ignored = outcome.kind === "ignored" && content.kind === "ignored" && content.counted;
   const thrown = findThrownError(entry);
   const facts = entry.outcome?.kind === "given-back" && entry.outcome.facts;

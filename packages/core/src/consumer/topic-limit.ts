@@ -27,7 +27,8 @@ const countNotificationBytes = (event: PreparedEvent): number =>
 /**
  * Checks one event's notification against the limit. A small notification needs no call to SNS.
  *
- * @returns the event if it fits, or why it does not
+ * @returns the event, or why it does not fit. If only its trace or its depth is over the limit, the
+ *   event is returned without them.
  */
 export async function fitTopic(
   decided: Decided,

@@ -35,7 +35,7 @@ export interface SqlRecorder {
    * then be recorded in DynamoDB. Call it again with the slots that still need Postgres. It never
    * throws.
    *
-   * @param groups the events whose turn it is, by message group, from `next` in order.ts
+   * @param groups the events whose turn it is, by message group, from `selectNext` in order.ts
    */
   commitSql(groups: Groups<PreparedSlot>, timeLeft: TimeLeft): Promise<void>;
   /**

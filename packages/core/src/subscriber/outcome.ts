@@ -150,7 +150,6 @@ async function endWithoutReceipt(
   // waited on purpose. That attempt may then send other events: see `warnOfChangedIds`.
   const waited = claim.hasWaited || (hasSent && (isRequestToWait(error) || triesRowsAgain));
   const released = claim.release({
-    // If `remember` has a result that is not stored yet, the release stores it.
     remembered: result?.state === "unstored" ? result.text : undefined,
     refusals: haveRefusalsChanged ? JSON.stringify(keptRefusals) : undefined,
     // Version 0.6 writes no `waited`, and shows a wait by an empty list of refusals. So when the

@@ -101,7 +101,6 @@ export function createRemember(
       if (isMeantToBeThrown(value)) throw value;
       return encode(value, warn);
     };
-    // `claim.remembered` is the result that an earlier attempt has stored.
     const text =
       claim.remembered ??
       (await callOnce().catch((error: unknown) => {
