@@ -112,7 +112,6 @@ function createPolling(
     return working;
   }
   const seconds = createMemo(() => {
-    // `reach.silent()`: the latest requests have not reached the API.
     if (hasFailed() || reach.silent()) return visible() ? RETRY_SECONDS : undefined;
     if (paused() || everySeconds() === undefined) return undefined;
     return boosted() ? BOOSTED_SECONDS : everySeconds();

@@ -39,7 +39,6 @@ export function Toasts(): JSX.Element {
 /** Warnings that appear on every page. */
 export function Banners(): JSX.Element {
   const route = useLocation();
-  // `reach` says whether requests reach the API. `silent` is set while it does not answer.
   const lastAnswerTime = () => clock(reach.answeredAt() ?? reach.silent()?.since ?? Date.now());
   // These two pages show the pause in their content.
   const sweeperPause = () =>

@@ -123,7 +123,6 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   const app: App = { ...settings.app, fifo: settings.fifo };
   const components = listComponents(app);
   await using cleanup = new AsyncDisposableStack();
-  /** Registers something that has started, so that it stops with the system. */
   const own: Shared["own"] = (started) => cleanup.adopt(started, () => started.stop());
 
   const state = await openState(settings.stateDirectory, settings.fresh);

@@ -240,9 +240,9 @@ function Foot(props: { more: boolean; ready: boolean; onNear: () => void }): JSX
     const isNear = foot.getBoundingClientRect().top < innerHeight + NEAR_PIXELS;
     if (props.ready && isNear) props.onNear();
   };
-  // After a short page, the end may still be near, and the next page loads too. With a filter for a rare
-  // type, that could go on for very long. So it stops after some pages, until the user scrolls or
-  // presses the button.
+  // After a short page, the end may still be near, and the next page loads too. With a filter for a
+  // rare type, that could go on for very long. So it stops after some pages, until the user scrolls
+  // or presses the button.
   let steps = 0;
   const load = () => {
     steps = 0;

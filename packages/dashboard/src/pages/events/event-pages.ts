@@ -55,7 +55,6 @@ export function createEventPages(
       const query = { ...filterQuery, ...pageQuery, include } as const;
       return sendCountRequest(api.events.$get({ query }, withAbortSignal(signal)));
     };
-    // A list of unsent events asks for no marks.
     const include = isUnsent(options.filter) ? undefined : "undelivered";
     // Without a filter, a poll requests only the events that can have changed. The whole page is
     // still read once a minute.
@@ -76,7 +75,8 @@ export function createEventPages(
     seen: findFirstVisibleRow,
   });
 
-  // The overview can report retries after the list has arrived, whose next poll may be 30 seconds away.
+  // The overview can report retries after the list has arrived, whose next poll may be 30 seconds
+  // away.
   const reloadWithMarks = () => {
     options.changes.forget();
     void pages.reload();

@@ -47,7 +47,6 @@ export function OverviewPage(): JSX.Element {
       (a, b) => Number(needsAction(b)) - Number(needsAction(a)),
     ),
   );
-  // Remembers which cards the user has unfolded or folded.
   const folds = createFolds(cards);
   // The recovery demo causes a card of its own. Above the demo, that card would push the demo's
   // steps down while the user reads them.

@@ -234,7 +234,6 @@ function Matches(props: {
       drains: true,
       everySeconds: () =>
         computePollSeconds((props.firstPage?.scanned ?? 0) / ROWS_PER_COUNTED_ROW),
-      // The index of the first visible row, whose page is polled too.
       seen: () => {
         const rows = [...document.querySelectorAll("[data-row]")];
         return rows.findIndex((row) => row.getBoundingClientRect().bottom > 0);

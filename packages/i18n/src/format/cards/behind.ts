@@ -19,8 +19,8 @@ export function describeBehind(
     arriving_per_minute: arriving = 0,
     finished_per_minute: finished = 0,
   } = progress ?? {};
-  // If events are retried, `reason` is their most common one, and `count` says how many have it. A
-  // hot row is one that many events change at the same time.
+  // `reason` is the most common one among the failures that no other card reports, and `count` says
+  // how many have it. A hot row is one that many events change at the same time.
   const isHotRow = reason === "row_changed" || reason === "transaction_conflict";
   const retried = isHotRow ? cards.conflicts(number(count)) : cards.retried(number(count));
   const why = reason === undefined ? "" : retried;
