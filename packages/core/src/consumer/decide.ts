@@ -107,7 +107,7 @@ async function loadAndDecide(
     const cause = error instanceof LoadFailed ? error.cause : error;
     for (const warning of findUnknownErrorOptions(cause)) createEventWarner(run)(warning);
     if (!run.watchesMessage || !failedOnProxy(cause))
-      return toDecision(classifyLoadError(error, cause, run));
+      return toDecision(classifyDecisionError(error, cause, run));
     // The app's code has failed on the proxy of the message, as `structuredClone` does. Run it
     // again with the plain message.
     const unwatched = { ...run, watchesMessage: false };
@@ -140,7 +140,7 @@ function decideFromLoaded(
  * @param error as it was caught
  * @param cause the error inside a `LoadFailed`, or else `error`
  */
-function classifyLoadError(error: unknown, cause: unknown, run: Run): NotRecorded {
+function classifyDecisionError(error: unknown, cause: unknown, run: Run): NotRecorded {
   const thrown = { error: error instanceof LoadTimedOut ? error : cause };
   if (cause instanceof NotYet)
     return {

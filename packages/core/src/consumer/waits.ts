@@ -69,7 +69,7 @@ export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = 
   return {
     async count(waiting, now, timeLeft) {
       const eventsWithRows = waiting.map((waitingEvent) => ({
-        one: waitingEvent,
+        waitingEvent,
         ...toWaitRows(waitingEvent),
       }));
       const keys = eventsWithRows.flatMap(({ row, oldRow }) => [row, oldRow].map(toOpsKey));
@@ -82,7 +82,7 @@ export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = 
         return item && parseOpsItem(row, item);
       };
       const time = { now, clockAhead: clockAhead() };
-      return eventsWithRows.map(({ one: waitingEvent, row, oldRow }) => {
+      return eventsWithRows.map(({ waitingEvent, row, oldRow }) => {
         const [stored, ofOldVersion] = [read(row), read(oldRow)];
         const wait_seconds = stored?.wait_seconds;
         // The event has waited for this reason before, last time or earlier.

@@ -57,7 +57,7 @@ import {
 const repeat = (times: number, ...turns: readonly Turn[]) =>
   Array.from({ length: times }, () => turns).flat();
 
-const WITHOUT_RECEIPTS = { version: "0.1" } as const;
+const AS_VERSION_0_1 = { version: "0.1" } as const;
 const twoEvents = toMessages(buildThingCreated("e1"), buildCounterRaised("e2"));
 // e4 is in an earlier shard than the others, so the index does not have them in their order.
 const threeEvents = ["e1", "e4", "e2"].map((id) => buildThingCreated(id));
@@ -248,10 +248,10 @@ const receipts = {
   upgrade: {
     messages: toMessages(buildThingsReplaced("e1", "price"), buildThingsReplaced("e2", "price")),
     turns: [
-      deliverFirst(WITHOUT_RECEIPTS),
+      deliverFirst(AS_VERSION_0_1),
       wait(3_600, "the deploy starts"),
       startMigration,
-      deliver(WITHOUT_RECEIPTS),
+      deliver(AS_VERSION_0_1),
       deliver(),
       passDays(35),
       deliver(),
@@ -259,7 +259,7 @@ const receipts = {
   },
   "expired before the upgrade": {
     messages: toMessages(buildThingCreated("e1")),
-    turns: [deliver(WITHOUT_RECEIPTS), expire(35), sendAgain, deliver()],
+    turns: [deliver(AS_VERSION_0_1), expire(35), sendAgain, deliver()],
   },
   subscriber: {
     messages: toMessages(buildDocumentAdded("e1")),
@@ -274,7 +274,7 @@ const receipts = {
   },
   "subscriber upgrade": {
     messages: toMessages(buildDocumentAdded("e1")),
-    turns: [deliver(), notify(WITHOUT_RECEIPTS), startMigration, passDays(402), notify()],
+    turns: [deliver(), notify(AS_VERSION_0_1), startMigration, passDays(402), notify()],
   },
 } satisfies Record<string, Scenario>;
 

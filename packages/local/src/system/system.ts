@@ -270,8 +270,8 @@ async function prepareTables(
 ): Promise<{ tables: Tables; linked: Tables }> {
   const { onProblem } = settings;
   const { clients } = aws;
-  const todokeTables = listComponentTables(app, earlierRuns.owners);
-  const needed = { ...app.tables, ...listSubscriberInboxes(app) };
+  const todokeTables = declareComponentTables(app, earlierRuns.owners);
+  const needed = { ...app.tables, ...declareSubscriberInboxes(app) };
   await createTables(clients.dynamodb, { ...todokeTables, ...needed }, onProblem);
   /** The tables that are named after their link: the app's, and the subscribers' inboxes. */
   const linked = { ...(await createOtherTables(aws, app, onProblem)), ...needed };
@@ -478,7 +478,7 @@ function buildQueueOptions(
   };
 }
 
-function listComponentTables(app: App, owners: Owners): Tables {
+function declareComponentTables(app: App, owners: Owners): Tables {
   const entries = listComponents(app).flatMap((component) => {
     const { tables } = buildLocalNames(toNamed(component), owners);
     return [
@@ -490,7 +490,7 @@ function listComponentTables(app: App, owners: Owners): Tables {
   return Object.fromEntries(entries);
 }
 
-function listSubscriberInboxes(app: App): Tables {
+function declareSubscriberInboxes(app: App): Tables {
   const names = listComponents(app).flatMap(({ subscribers }) => Object.keys(subscribers));
   return Object.fromEntries(names.map((name) => [toInboxLinkName(name), subscriberInbox]));
 }

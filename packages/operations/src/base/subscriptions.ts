@@ -103,7 +103,7 @@ export async function listSubscriptions(
 function toQueueUrl(arn: string, { topicArn, queues }: Context): string | undefined {
   const regionAndAccountOf = (resourceArn: string) => resourceArn.split(":").slice(3, 5).join();
   if (regionAndAccountOf(arn) !== regionAndAccountOf(topicArn)) return undefined;
-  return new URL(toDisplayName(arn), queues.events).href;
+  return new URL(resourceNameOf(arn), queues.events).href;
 }
 
 /** SQS limits tag calls per account, and every open page lists the subscribers every few seconds. */
@@ -128,9 +128,11 @@ async function readTags(
   }
 }
 
+const resourceNameOf = (arn: string): string => arn.replace(/^([^:]*:){5}(function:)?/, "");
+
 /** The resource of an ARN, the host of a URL, or part of a mail address or phone number. */
 function toDisplayName(endpoint: string): string {
-  if (endpoint.startsWith("arn:")) return endpoint.replace(/^([^:]*:){5}(function:)?/, "");
+  if (endpoint.startsWith("arn:")) return resourceNameOf(endpoint);
   if (/^https?:/.test(endpoint)) return URL.parse(endpoint)?.host ?? "https";
   const at = endpoint.lastIndexOf("@");
   return at < 0 ? `…${endpoint.slice(-4)}` : `${endpoint.slice(0, 2)}…${endpoint.slice(at)}`;

@@ -45,8 +45,8 @@ export async function republish(
     throw new ApiProblem("nothing_to_publish");
   }
   // Reset the attempts of a stopped or sent event, or the sweeper could stop it again at once.
-  const isStillRetried = row.status === "pending" && row.parked_at === undefined;
-  const attempts = isStillRetried ? row.attempts + 1 : 1;
+  const isPendingAndNotStopped = row.status === "pending" && row.parked_at === undefined;
+  const attempts = isPendingAndNotStopped ? row.attempts + 1 : 1;
   const dueAt = isoTime(context.clock() + limits.sweepLeaseSeconds * 1_000);
   const before = pickPublishState(row);
   const entry = result

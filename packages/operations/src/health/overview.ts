@@ -15,7 +15,7 @@ import { readFirstRound, readSweeperFacts } from "./read/first-round.ts";
 import type { IgnoredReading } from "./read/ignored.ts";
 import { completeQueue } from "./read/queues.ts";
 import { readSecondRound } from "./read/second-round.ts";
-import { requireRead, type Sources } from "./read/sources.ts";
+import { type Sources, withReadDeadline } from "./read/sources.ts";
 import { readTopic } from "./read/subscribers.ts";
 import { judgeSubscriberQueue } from "./rules/give-ups.ts";
 import { compareSubscribers } from "./rules/handlers.ts";
@@ -44,7 +44,7 @@ export async function readOverview(
   const [store, firstFacts] = await Promise.all([
     // `watch` is the row of Ops that has the earlier samples. `store` has them as `memory`, and
     // saves the next ones.
-    requireRead(flagsPromise).then(({ watch }) => sources.openMemory(watch)),
+    withReadDeadline(flagsPromise).then(({ watch }) => sources.openMemory(watch)),
     readFirstRound(query, flagsPromise, sources, context),
   ]);
   const facts = await readSecondRound(firstFacts, store.memory, sources, context);

@@ -30,7 +30,7 @@ import {
   mergeCounterRows,
   readUnsettledMinutes,
 } from "@todoke/operations/health/read/ignored";
-import { requireRead } from "@todoke/operations/health/read/sources";
+import { withReadDeadline } from "@todoke/operations/health/read/sources";
 import { ROLLOUT_MILLISECONDS } from "@todoke/operations/health/rules/traffic";
 import {
   type CounterRow,
@@ -76,7 +76,7 @@ export async function trackIgnoredTypes(
 ): Promise<string | undefined> {
   const problemsShown = trackIgnored(saved, minutes).types.filter(isStillIgnored);
   let readError: string | undefined;
-  const tracked = await requireRead(addMinutesToState(saved, minutes, context)).catch(
+  const tracked = await withReadDeadline(addMinutesToState(saved, minutes, context)).catch(
     (error: unknown) => {
       readError = errorText(error);
       return withOpenProblems(saved, problemsShown);

@@ -96,7 +96,7 @@ export async function createIam(resources: readonly Described[]): Promise<Iam> {
   }
 
   /** @returns what is denied, if anything */
-  async function findDenial(caller: string, need: Need, source: Context = {}) {
+  async function checkPermission(caller: string, need: Need, source: Context = {}) {
     const { action, resource, items = [] } = need;
     const target = findByArn(resource);
     const identity = findPrincipal(caller);
@@ -132,7 +132,7 @@ export async function createIam(resources: readonly Described[]): Promise<Iam> {
       findMappedFunction(resources, mapping)?.name.replace(/Function$/, "") ?? inputs.functionName;
     // https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-configure.html
     for (const action of ["sqs:ReceiveMessage", "sqs:DeleteMessage", "sqs:GetQueueAttributes"]) {
-      await findDenial(caller, { action, resource: inputs.eventSourceArn });
+      await checkPermission(caller, { action, resource: inputs.eventSourceArn });
     }
   }
   for (const { inputs } of filterByType("sns/topicSubscription:TopicSubscription")) {
@@ -140,17 +140,18 @@ export async function createIam(resources: readonly Described[]): Promise<Iam> {
     const source = { "aws:SourceArn": inputs.topic, "aws:SourceAccount": account };
     const queues = [inputs.protocol === "sqs" ? inputs.endpoint : [], deadLetterTargetArn].flat();
     for (const resource of queues)
-      await findDenial(SNS, { action: "sqs:SendMessage", resource }, source);
+      await checkPermission(SNS, { action: "sqs:SendMessage", resource }, source);
   }
 
   return {
     asked,
     refused,
-    allows: async (caller, action, resource) => !(await findDenial(caller, { action, resource })),
+    allows: async (caller, action, resource) =>
+      !(await checkPermission(caller, { action, resource })),
     async onCall(call) {
       if (call.phase !== "request" || call.caller === "test") return pass;
       for (const need of listNeededPermissions(call)) {
-        const denied = await findDenial(call.caller, need);
+        const denied = await checkPermission(call.caller, need);
         if (denied) return { kind: "answer", answer: createDeniedResponse(call.service, denied) };
       }
       return pass;

@@ -14,7 +14,7 @@ import { createModelledDynamoDb, EVENT_TYPE, readCpuMilliseconds } from "./dynam
 
 const MINUTE = 60_000;
 /** The check leaves out events that are newer than this. */
-const MISSED_AFTER = limits.missedAfterSeconds * 1_000;
+const MISSED_AFTER_MILLISECONDS = limits.missedAfterSeconds * 1_000;
 /**
  * The sweeper has SST's default memory, and a function gets a whole vCPU at 1,769 MB.
  * https://docs.aws.amazon.com/lambda/latest/dg/configuration-memory.html
@@ -74,7 +74,8 @@ export async function playMissedCheck(traffic: Traffic): Promise<Figures[]> {
       writeUnits: after.writeUnits - before.writeUnits,
       lambdaSeconds: milliseconds / 1_000,
       cpuSeconds: (cpuAfter - cpuBefore) / 1_000,
-      behindMinutes: Math.max(0, startedAt - MISSED_AFTER - Math.min(...checkedTo)) / MINUTE,
+      behindMinutes:
+        Math.max(0, startedAt - MISSED_AFTER_MILLISECONDS - Math.min(...checkedTo)) / MINUTE,
     };
   }
 
@@ -83,7 +84,9 @@ export async function playMissedCheck(traffic: Traffic): Promise<Figures[]> {
     // This run only starts each subscriber's check.
     await runAt(start);
     for (let run = 1; run <= traffic.runs; run++)
-      figures.push(await runAt(start + MISSED_AFTER + (traffic.behindMinutes + run) * MINUTE));
+      figures.push(
+        await runAt(start + MISSED_AFTER_MILLISECONDS + (traffic.behindMinutes + run) * MINUTE),
+      );
   }
   await clock.run(runAll());
   return figures;

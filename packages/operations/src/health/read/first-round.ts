@@ -26,7 +26,7 @@ import { readFigures } from "../metrics.ts";
 import { readBacklog } from "./backlog.ts";
 import { type IgnoredReading, readIgnored } from "./ignored.ts";
 import { readQueueContent } from "./queues.ts";
-import { READ_TIMEOUT_MILLISECONDS, requireRead, type Sources } from "./sources.ts";
+import { READ_TIMEOUT_MILLISECONDS, type Sources, withReadDeadline } from "./sources.ts";
 import { readTopic } from "./subscribers.ts";
 import { countWithoutRows } from "./without-rows.ts";
 
@@ -64,10 +64,10 @@ export async function readFirstRound(
     consumer,
     deploys,
   ] = await Promise.all([
-    requireRead(readReports(flagsPromise, context)),
-    requireRead(readBacklog(countCache, context)),
-    requireRead(readSweeperFacts(sweeperFlag, context)),
-    requireRead(readDeadLetters(undelivered, countCache, context)),
+    withReadDeadline(readReports(flagsPromise, context)),
+    withReadDeadline(readBacklog(countCache, context)),
+    withReadDeadline(readSweeperFacts(sweeperFlag, context)),
+    withReadDeadline(readDeadLetters(undelivered, countCache, context)),
     readOptional("SQS", readQueueContent(context.queues.events, "consumer", sources, context)),
     readOptional("SQS", countUnreadMessages("dead_letter", context)),
     readOptional("SQS", countUnreadMessages("undelivered", context)),
@@ -78,10 +78,12 @@ export async function readFirstRound(
   // `countWithoutRows` counts the failures that are in their queue, and that `openRows` may lack.
   const [ignored, queuedDeadLetters, queuedUndelivered] = await Promise.all([
     readIgnored(ignoredItems, cache, context),
-    requireRead(
+    withReadDeadline(
       countWithoutRows("dead_letter", openRows.deadLetters.count, inDeadLetterQueue, context),
     ),
-    requireRead(countWithoutRows("undelivered", openRows.undelivered, inUndeliveredQueue, context)),
+    withReadDeadline(
+      countWithoutRows("undelivered", openRows.undelivered, inUndeliveredQueue, context),
+    ),
   ]);
   const eventQueue: QueueFacts = {
     subscriber: undefined,

@@ -16,7 +16,7 @@ import {
   toCounterRow,
 } from "../../stats/counter-rows.ts";
 import { NOTHING_TRACKED } from "../../stats/ignored-types.ts";
-import { requireRead } from "./sources.ts";
+import { withReadDeadline } from "./sources.ts";
 
 const MINUTE = 60_000;
 export const MOST_PAGES = 4;
@@ -50,7 +50,7 @@ export async function readIgnored(
   );
   if (toCounterPeriod("minute", saved.read_at) >= firstRecent) return { saved, minutes: recent };
   const read = () => readUnsettledMinutes(saved, context);
-  const reading = requireRead(cache(`minutes from ${saved.read_from}`, read, () => MINUTE));
+  const reading = withReadDeadline(cache(`minutes from ${saved.read_from}`, read, () => MINUTE));
   // A failure must not stop all alerts. The sweeper's task reads these minutes again.
   const earlier = await reading.catch((error) => context.logFallback?.("counters not read", error));
   return { saved, minutes: mergeCounterRows(earlier?.rows ?? [], recent) };

@@ -4,7 +4,7 @@ import { countMessages } from "../../base/queues.ts";
 import type { QueueContent, QueueFacts } from "../../retrying/queue-facts.ts";
 import { NO_RETRIES, readAllRetries } from "../../retrying/rows.ts";
 import { judgeQueue, type Memory } from "../rules/parts.ts";
-import { requireRead, type Sources } from "./sources.ts";
+import { type Sources, withReadDeadline } from "./sources.ts";
 
 /**
  * Reads a queue's counts, the age of its oldest message, and the rows of its retrying events. For
@@ -47,6 +47,6 @@ export async function completeQueue(
   const { content, subscriber } = queue;
   if (content === undefined || !judgeQueue(queue, memory).needsAllRetries) return queue;
   const reader = subscriber ? { queueArn: subscriber.queueArn } : "consumer";
-  const retries = await requireRead(readAllRetries(reader, cache, context));
+  const retries = await withReadDeadline(readAllRetries(reader, cache, context));
   return { ...queue, content: { ...content, retries } };
 }

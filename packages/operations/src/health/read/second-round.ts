@@ -16,7 +16,7 @@ import { selectFailedRows } from "../rules/retries.ts";
 import { countOnlyIgnored, hadEvents } from "../rules/traffic.ts";
 import { addRecordedTimes } from "./lost-work.ts";
 import { completeQueue } from "./queues.ts";
-import { requireRead, type Sources } from "./sources.ts";
+import { type Sources, withReadDeadline } from "./sources.ts";
 import { readUnfinishedChecks } from "./unfinished-checks.ts";
 
 export async function readSecondRound(
@@ -40,7 +40,7 @@ export async function readSecondRound(
   });
   const hasPending = backlog.pending.count > 0;
   const [publishFailure, newestRows, countedUntil, aroundDeploy, unfinishedChecks] =
-    await requireRead(
+    await withReadDeadline(
       Promise.all([
         // The consumer's last error of SNS.
         hasPending ? readSnsSignal(context) : undefined,

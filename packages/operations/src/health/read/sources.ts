@@ -19,5 +19,5 @@ export interface Sources {
 export const READ_TIMEOUT_MILLISECONDS = 8_000;
 
 /** Puts a time limit on a read of DynamoDB without which there is no overview. */
-export const requireRead = <T>(read: Promise<T>): Promise<T> =>
+export const withReadDeadline = <T>(read: Promise<T>): Promise<T> =>
   withDeadline(READ_TIMEOUT_MILLISECONDS, "DynamoDB", read);
