@@ -175,7 +175,8 @@ describe("components with their own queues, retries and concurrency", () => {
     }
     const deployment = await deploy(
       "queues",
-      `${block("recipes/existing-queue.md", "new Todoke")}
+      `$transform(sst.aws.Router, (_, opts) => { opts.protect = true; });
+      ${block("recipes/existing-queue.md", "new Todoke")}
       const handler = consumer;
       const warm = { handler, versioning: true, concurrency: { provisioned: 2 } };
       const deadLetterQueue = new sst.aws.Queue("Letters");
@@ -206,6 +207,12 @@ describe("components with their own queues, retries and concurrency", () => {
       "InvoicesUndeliveredQueue",
       "InvoicesUndeliveredPolicy",
     ]);
+  });
+
+  test("the options that a global transform gives the router reach no function", () => {
+    const isProtected = (type: string) => ofType(resources, type).some(({ protect }) => protect);
+    expect(isProtected("cloudfront/distribution:Distribution")).toBe(true);
+    expect(isProtected("lambda/function:Function")).toBe(false);
   });
 
   test("a function with provisioned concurrency gets the messages on that version", () => {
