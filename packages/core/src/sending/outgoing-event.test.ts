@@ -70,8 +70,12 @@ test.each<[RegExp, unknown, SendOptions?]>([
   [/attribute "empty"/, valid, { attributes: { empty: "" } }],
   [/11 attributes/, valid, { attributes: eleven }],
   [/group must be/, valid, { group: "" }],
-  [/delaySeconds is 901. SQS accepts a whole number from 0 to 900/, valid, { delaySeconds: 901 }],
-  [/delaySeconds is -1/, valid, { delaySeconds: -1 }],
+  [
+    /delaySeconds is 901. SQS accepts a whole number from 0 to 900\. .*docs\/recipes\/timers\.md$/,
+    valid,
+    { delaySeconds: 901 },
+  ],
+  [/delaySeconds is -1.* to 900$/, valid, { delaySeconds: -1 }],
   [/delaySeconds is 1.5/, valid, { delaySeconds: () => 1.5 }],
   [/delaySeconds is not a number/, valid, { delaySeconds: JSON.parse('"5"') }],
 ])("refuses with %s", (why, payloads, options) => {

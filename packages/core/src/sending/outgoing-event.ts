@@ -340,13 +340,17 @@ function toGroup(group: unknown): string {
 /** https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-message-timers.html */
 export const MAX_DELAY_SECONDS = 900;
 
+export const SEE_TIMERS = "To run an event at a later time, see docs/recipes/timers.md";
+
 function toDelay(seconds: unknown): number | undefined {
   if (seconds === undefined || seconds === null) return undefined;
   const isWhole = typeof seconds === "number" && Number.isInteger(seconds);
   if (isWhole && seconds >= 0 && seconds <= MAX_DELAY_SECONDS) return seconds;
+  const advice =
+    typeof seconds === "number" && seconds > MAX_DELAY_SECONDS ? `. ${SEE_TIMERS}` : "";
   throw markAsOwnError(
     new SendRefused(
-      `Its delaySeconds is ${typeof seconds === "number" ? seconds : "not a number"}. SQS accepts a whole number from 0 to ${MAX_DELAY_SECONDS}`,
+      `Its delaySeconds is ${typeof seconds === "number" ? seconds : "not a number"}. SQS accepts a whole number from 0 to ${MAX_DELAY_SECONDS}${advice}`,
     ),
     typeof seconds === "number" ? String(seconds) : "",
   );

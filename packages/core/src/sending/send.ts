@@ -10,7 +10,13 @@ import type { EventType } from "../definition/event.ts";
 import { messageBytes } from "../messages/attributes.ts";
 import { type OutgoingMessage, sendToQueue } from "../messages/queue.ts";
 import { buildFollowUpAttributes, getCurrentHandlerRun, type HandlerRun } from "./follow-up.ts";
-import { type OutgoingEvent, type SendInput, SendRefused, type ShapeOf } from "./outgoing-event.ts";
+import {
+  type OutgoingEvent,
+  SEE_TIMERS,
+  type SendInput,
+  SendRefused,
+  type ShapeOf,
+} from "./outgoing-event.ts";
 
 /** An array is always several payloads, so a payload that is an array must be in another. */
 type Payloads<Payload> = Exclude<Payload, readonly unknown[]> | readonly Payload[];
@@ -119,7 +125,7 @@ export async function sendEvents(
   if (fifo && events.some(({ delaySeconds }) => delaySeconds !== undefined)) {
     throw markAsOwnError(
       new SendRefused(
-        "SQS cannot delay single events on a FIFO queue, so nothing was sent. Remove the option delaySeconds",
+        `SQS cannot delay single events on a FIFO queue, so nothing was sent. Remove the option delaySeconds. ${SEE_TIMERS}`,
       ),
     );
   }

@@ -113,7 +113,13 @@ test("a loop ends at its 17th event, and no follow-up has Lambda's count", async
     expect(countsOf(next)).toEqual([depth + 1, ROOT]);
   }
   await world.process([next]);
-  expect(await world.deadLetters()).toMatchObject([{ reason: "chain_too_long", body: next.body }]);
+  expect(await world.deadLetters()).toMatchObject([
+    {
+      reason: "chain_too_long",
+      body: next.body,
+      detail: expect.stringContaining("docs/recipes/timers.md"),
+    },
+  ]);
   expect([world.acknowledged.all.length, warnings]).toEqual([16, []]);
 });
 

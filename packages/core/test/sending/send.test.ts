@@ -128,7 +128,9 @@ test("each event has its own delay, and a FIFO queue gets none of a call with de
   expect(await standard.received()).toEqual(["now"]);
 
   const fifo = await startQueue(true);
-  await expect(sendEvents(events, () => 30_000, fifo.sender)).rejects.toThrow(SendRefused);
+  const sending = sendEvents(events, () => 30_000, fifo.sender);
+  await expect(sending).rejects.toThrow(SendRefused);
+  await expect(sending).rejects.toThrow("docs/recipes/timers.md");
   expect(fifo.requests()).toBeUndefined();
 });
 

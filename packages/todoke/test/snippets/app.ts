@@ -98,12 +98,13 @@ export const app = {
     declare module "typeorm" { interface EntityManager { queryRunner?: { connect(): Promise<object> } } }
     declare module "sequelize" { class Transaction {} }
   `,
-  // Sentry is not installed. These are the parts of its types that the examples use.
+  // Sentry is not installed. sentry.test.ts checks and runs its recipe with the real package.
   "sentry.d.ts": `
     declare module "@sentry/aws-serverless" {
       import type { Handler } from "aws-lambda";
       type Tag = string | number | boolean | null | undefined;
-      export function init(options?: { dsn?: string | undefined }): unknown;
+      type Integrations = { name: string }[];
+      export function init(options?: { dsn?: string | undefined; integrations?: (defaults: Integrations) => Integrations }): unknown;
       export function wrapHandler<Event, Result>(handler: Handler<Event, Result>): Handler<Event, Result>;
       export function captureException(error: unknown, context?: { tags?: Record<string, Tag> }): string;
       export function flush(timeout?: number): Promise<boolean>;
@@ -128,6 +129,8 @@ export const app = {
     declare module "sst" {
       interface Resource extends Record<"Billing" | "FeesInbox" | "PointsInbox" | "StatisticsInbox", { name: string }> {
         Shop: { name: string };
+        Bookings: { name: string };
+        Timers: { name: string };
         Bus: { name: string };
         ShippingInbox: { name: string };
         ModerationInbox: { name: string };
