@@ -5,9 +5,9 @@ import type { BusinessWrite, EventType, RegistryOptions } from "@todoke/core/def
 import type { ZodType } from "zod";
 import { block, readDocsPage } from "./manual.ts";
 
-/** The TypeScript blocks of a page that continue an earlier file: all but whole files and components. */
+/** The TypeScript blocks of a page that continue an earlier file: all but whole files and configurations. */
 export const readContinuations = (name: string): string =>
-  [...readDocsPage(name).matchAll(/^```ts\n(?!\/\/ \S+\.ts\n|new Todoke)(.*?)^```/gms)]
+  [...readDocsPage(name).matchAll(/^```ts\n(?!\/\/ \S+\.ts\n|new Todoke|const role)(.*?)^```/gms)]
     .map(([, code]) => code)
     .join("\n");
 
