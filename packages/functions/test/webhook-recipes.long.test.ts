@@ -1,4 +1,5 @@
 // The code of docs/webhooks.md and its recipes, from a request through the local queue to rows.
+import { createHmac } from "node:crypto";
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
@@ -6,7 +7,7 @@ import { join } from "node:path";
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
 import { DeleteMessageCommand, ReceiveMessageCommand } from "@aws-sdk/client-sqs";
 import { processBatch } from "@todoke/core/consumer/process";
-import { createRegistry, defineEvent } from "@todoke/core/definition/event";
+import { createRegistry, defineEvent, type EventType } from "@todoke/core/definition/event";
 import { toQueueAttributes } from "@todoke/core/messages/attributes";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { createClients } from "@todoke/local/base/clients";
@@ -59,8 +60,7 @@ async function loadPage(stage: string, edit = (code: string) => code) {
     StripeSecret: { value: secret },
   };
   const code = [
-    `import { GiveUp } from "todoke";`,
-    `const Resource = ${JSON.stringify(links)}, createConsumer = (options) => options;`,
+    `const Resource = ${JSON.stringify(links)}, createConsumer = (options) => options, secret = "${secret}";`,
     block("getting-started.md", "// src/events.ts"),
     block("webhooks.md", "// src/api.ts"),
     block("webhooks.md", "// Only two stages"),
@@ -69,13 +69,17 @@ async function loadPage(stage: string, edit = (code: string) => code) {
     recipe("payjp-gitlab", "export const payjp"),
     recipe("webhook-ids", "const switchAt").replace("stripeInvoicePaid", "switching"),
     recipe("reopened-invoice", "const secondPayments"),
+    block("webhooks.md", "import { signedRequest }"),
+    recipe("webhook-provider", "const billing").replace("const billing", "export const own"),
+    `export const gitlabOptions = { ${recipe("payjp-gitlab", "overrideType:")} };`,
     `export const payjpOptions = { events: [payjpCharged], ${recipe("payjp-gitlab", "ignore:")} };`,
     `export const { ignore, overrideType } = { ${recipe("webhook-ignore", "ignore:")} ${recipe("webhook-provider", "overrideType:")} };`,
   ]
     .join("\n")
     .replaceAll('import { Resource } from "sst";', "")
     .replaceAll('"todoke"', '"@todoke/core"')
-    .replace('"todoke/send"', '"@todoke/functions/webhook"');
+    .replace('"todoke/send"', '"@todoke/functions/webhook"')
+    .replace('"todoke/test"', '"../../../todoke/src/try/signed-request.ts"');
   const folder = await mkdtemp(join(import.meta.dirname, ".page-"));
   try {
     await writeFile(join(folder, "page.ts"), edit(code));
@@ -122,6 +126,77 @@ function payment(yen: number, more: object, origin = "http://127.0.0.1") {
 
 const ofType = (type: string) =>
   defineEvent({ type, schema: z.object({}), eventId: (_, { id }) => id, notify: () => ({}) });
+
+interface Payment {
+  readonly event: string;
+  readonly object?: string;
+  readonly amount?: number;
+  readonly currency?: string;
+  readonly isLive?: boolean;
+}
+
+/** How each provider reports a payment. The bodies have their usual fields, whose values an error loses. */
+const requestOf = {
+  stripe: ({ event, object, amount, currency, isLive }: Required<Payment>) => {
+    const invoice = { id: object, object: "invoice", status: "paid", customer: "cus_1", currency };
+    const data = { object: { ...invoice, amount_paid: amount } };
+    const head = { id: event, object: "event", type: "invoice.paid", created: 2_000_000_000 };
+    return signedRequest("stripe", { secret, body: { ...head, livemode: isLive, data } });
+  },
+  payjp: ({ event, object, amount, currency, isLive }: Required<Payment>) => {
+    const charge = { id: object, object: "charge", customer: "cus_1", captured: true };
+    const data = { ...charge, currency, amount, amount_refunded: 0 };
+    const head = { id: event, object: "event", type: "charge.succeeded" };
+    return signedRequest("payjp", { token, body: { ...head, livemode: isLive, data } });
+  },
+  shopify: ({ event, object, amount, currency, isLive }: Required<Payment>) => {
+    const body = {
+      admin_graphql_api_id: object,
+      customer: { admin_graphql_api_id: "gid://shopify/Customer/1" },
+      financial_status: "paid",
+      currency: currency.toUpperCase(),
+      total_price: `${amount}.00`,
+      test: !isLive,
+    };
+    const headers = { "x-shopify-event-id": event };
+    return signedRequest("shopify", { secret, id: event, type: "orders/paid", headers, body });
+  },
+};
+
+test.each([
+  ["stripeInvoicePaid", "stripe"],
+  ["switching", "stripe"],
+  ["payjpCharged", "payjp"],
+  ["shopifyOrderPaid", "shopify"],
+] as const)("%s books a payment once, and only live yen", async (name, provider) => {
+  const consumer = { events: [(await loadPage("production"))[name]] };
+  const route = provider === "payjp" ? webhook(provider, { token }) : webhook(provider, { secret });
+  async function pay(payment: Payment) {
+    const usual = { object: "paid_1", amount: 5_000, currency: "jpy", isLive: true };
+    return consume(consumer, await queued(route(requestOf[provider]({ ...usual, ...payment }))));
+  }
+  expect({
+    first: await pay({ event: "evt_1" }),
+    retry: await pay({ event: "evt_1" }),
+    secondEvent: await pay({ event: "evt_2" }),
+    grownTotal: await pay({ event: "evt_3", amount: 6_000 }),
+    dollars: await pay({ event: "evt_4", object: "paid_2", currency: "usd" }),
+    testMoney: await pay({ event: "evt_5", object: "paid_3", isLive: false }),
+    otherObject: await pay({ event: "evt_6", object: "paid_4", amount: 70 }),
+  }).toEqual({
+    first: "recorded",
+    retry: "skipped",
+    secondEvent: "skipped",
+    grownTotal: "payload_mismatch",
+    dollars: "schema_failed",
+    testMoney: "schema_failed",
+    otherObject: "recorded",
+  });
+  expect(await balances()).toEqual([5_070]);
+  expect((await world.deadLetters()).map(({ detail }) => detail)).toContainEqual(
+    expect.stringMatching(/: Only local and test stages accept this$/),
+  );
+});
 
 describe("Stripe's recipe", () => {
   test.each([
@@ -179,11 +254,6 @@ describe("the id of a paid invoice", () => {
     expect(await consume(handler, await paid("evt_3", { id: "in_2" }))).toBe("recorded");
     expect(await balances()).toEqual([1_000]);
     expect(await world.deadLetters()).toEqual([]);
-  });
-
-  test("dollars are not booked as yen", async () => {
-    const { handler } = await loadPage("production");
-    expect(await consume(handler, await paid("evt_1", { currency: "usd" }))).toBe("schema_failed");
   });
 
   test.each([paidAgain, { amount_paid: 700 }, { customer: "C-2" }])(
@@ -263,7 +333,7 @@ describe("the id of a paid invoice", () => {
 test("PAY.JP's recipe books the captured part once, and ignores the authorization", async () => {
   const { payjp, payjpOptions } = await loadPage("production");
   async function deliver(type: string, id: string, captured: boolean, amount_refunded = 0) {
-    const data = { id, customer: "C-1", amount: 500, amount_refunded, captured };
+    const data = { id, customer: "C-1", currency: "jpy", amount: 500, amount_refunded, captured };
     const body = { id: `${type}/${id}`, type, livemode: true, data };
     return consume(payjpOptions, await queued(payjp(signedRequest("payjp", { token, body }))));
   }
@@ -282,6 +352,7 @@ test("PAY.JP's recipe books a charge once, and keeps an invalid one as a dead le
     const data = {
       id: "ch_1",
       customer: "C-1",
+      currency: "jpy",
       amount: 500,
       amount_refunded: 0,
       captured: true,
@@ -307,7 +378,7 @@ describe("Express's recipe", () => {
     const server = createServer(page.server).listen(0, "127.0.0.1");
     onTestFinished(() => void server.close());
     await once(server, "listening");
-    return { handler: page.handler, origin: `http://127.0.0.1:${Object(server.address()).port}` };
+    return { ...page, origin: `http://127.0.0.1:${Object(server.address()).port}` };
   }
 
   test("books a large event once, and other routes still get JSON", async () => {
@@ -322,6 +393,20 @@ describe("Express's recipe", () => {
     const headers = { "content-type": "application/json" };
     const echo = await fetch(`${origin}/echo`, { method: "POST", headers, body: '{"name":"tea"}' });
     expect(await echo.text()).toBe("tea");
+  });
+
+  test("a missed event that is posted to the route is applied once, also by its own id", async () => {
+    const { handler, origin, postMissed } = await listen((code) =>
+      code.replace(/eventId: \(\{ data \}\) => `stripe.*/, "eventId: (_, { id }) => id,"),
+    );
+    const late = payment(500, { livemode: true }, origin);
+    const event = await late.clone().json();
+    const url = `${origin}/webhooks/stripe`;
+    await expect(postMissed(url, "whsec_other", event)).rejects.toThrow("answered 401");
+    const posted = postMissed(url, secret, event).then(() => new Response());
+    expect(await consume(handler, await queued(posted))).toBe("recorded");
+    expect(await consume(handler, await queued(fetch(late)))).toBe("skipped");
+    expect(await balances()).toEqual([500]);
   });
 
   test.each([
@@ -343,7 +428,15 @@ describe("Express's recipe", () => {
 });
 
 describe("Shopify", () => {
-  const order = { admin_graphql_api_id: "O-1", email: "a@example.com", total_price: "500.00" };
+  const customer = { admin_graphql_api_id: "C-1" };
+  const order = {
+    admin_graphql_api_id: "O-1",
+    customer,
+    email: "",
+    test: false,
+    currency: "JPY",
+    total_price: "500.00",
+  };
   const change = { "x-shopify-event-id": "E-1", "x-shopify-triggered-at": "2026-05-20T00:00:00Z" };
   const shopify = webhook("shopify", { secret });
   const request = (id: string, headers = {}, more = {}) =>
@@ -354,38 +447,57 @@ describe("Shopify", () => {
       headers,
       body: { ...order, ...more },
     });
+  const deliver = async (definition: EventType, sent: Request) =>
+    consume({ events: [definition] }, await queued(shopify(sent)));
 
-  async function start(edit?: (code: string) => string) {
-    const { shopifyOrderPaid } = await loadPage("production", edit);
-    return async (one: Request) =>
-      consume({ events: [shopifyOrderPaid] }, await queued(shopify(one)));
-  }
+  test("buyers without an address have their own rows, and an invalid order has none", async () => {
+    const { shopifyOrderPaid } = await loadPage("production");
+    const pay = (id: string, more: object) =>
+      deliver(shopifyOrderPaid, request(id, {}, { admin_graphql_api_id: id, ...more }));
+    await pay("O-1", {});
+    await pay("O-2", { customer: { admin_graphql_api_id: "C-2" } });
+    for (const invalid of [{ customer: null }, { total_price: "" }, { total_price: "0.50" }]) {
+      expect(await pay("O-3", invalid)).toBe("schema_failed");
+    }
+    expect(await balances()).toEqual([500, 500]);
+  });
 
-  test("the recipe applies one change once, whatever each subscription sends", async () => {
-    const deliver = await start();
+  test("an operator books the difference of an order that has grown", async () => {
+    const { shopifyOrderPaid } = await loadPage("production");
+    await deliver(shopifyOrderPaid, request("W-1"));
+    await deliver(shopifyOrderPaid, request("W-2", {}, { total_price: "600.00" }));
+    const [letter] = await world.deadLetters();
+    const fixed = await loadPage("production", (code) =>
+      code.replace(
+        "eventId: (order) => ",
+        'eventId: (order, { id }) => id === "shopify/W-2" ? id : ',
+      ),
+    );
+    const corrected = createQueueRecord(letter?.body.replace("600.00", "100") ?? "");
+    expect(await consume({ events: [fixed.shopifyOrderPaid] }, corrected)).toBe("recorded");
+    expect(await balances()).toEqual([600]);
+  });
+
+  test("the copies of two subscriptions have the same attributes, however they are sent", async () => {
+    const definition = defineEvent({
+      type: "shopify.orders/paid",
+      schema: z.object({}),
+      eventId: (_, { type, source, attributes }) =>
+        `${type}/${source}/${attributes["X-Shopify-Event-Id"]}`,
+      identity: (payload) => Object(payload).total_price,
+      notify: (_, { message }) => ({ body: { at: message.attributes["X-Shopify-Triggered-At"] } }),
+    });
     const third = request("W-3", change);
     const headers = new Headers();
     for (const [name, value] of third.headers) headers.set(name.replace(/^x-/, ""), value);
-    expect(await deliver(request("W-1", change))).toBe("sent");
+    expect(await deliver(definition, request("W-1", change))).toBe("sent");
     // So large that it is compressed.
-    expect(await deliver(request("W-2", change, { note: "x".repeat(1_100_000) }))).toBe("skipped");
-    expect(await deliver(new Request(third, { headers }))).toBe("skipped");
-    expect(await deliver(request("W-4", { "x-shopify-test": "true" }))).toBe("given_up");
-    expect(await balances()).toEqual([500]);
+    const large = request("W-2", change, { note: "x".repeat(1_100_000) });
+    expect(await deliver(definition, large)).toBe("skipped");
+    expect(await deliver(definition, new Request(third, { headers }))).toBe("skipped");
     expect(await world.published()).toMatchObject([
-      { body: expect.stringContaining('"paid_at":"2026-05-20T00:00:00Z"') },
+      { body: expect.stringContaining('"at":"2026-05-20T00:00:00Z"') },
     ]);
-  });
-
-  test("the recipe keeps shops, orders, topics and events without the header apart", async () => {
-    const deliver = await start();
-    const deliverCreated = await start((code) => code.replace("orders/paid", "orders/create"));
-    await deliver(request("W-1", change));
-    await deliver(request("W-2", { ...change, "x-shopify-shop-domain": "other.myshopify.com" }));
-    await deliver(request("W-3", change, { admin_graphql_api_id: "O-2" }));
-    await deliverCreated(request("W-4", { ...change, "x-shopify-topic": "orders/create" }));
-    for (const id of ["W-5", "W-6", "W-6"]) await deliver(request(id));
-    expect(await balances()).toEqual([3_000]);
   });
 
   test("a retry of an event that was recorded without attributes is a duplicate", async () => {
@@ -409,4 +521,37 @@ test("no wildcard drops an event without a type, and the recipe names it", async
   expect(await consume({ ...consumer, overrideType }, createQueueRecord(letter?.body ?? ""))).toBe(
     "sent",
   );
+});
+
+test.each([
+  [{ object_kind: "push", event_name: "push" }, "gitlab.push"],
+  [{ object_kind: "issue", event_type: "confidential_issue" }, "gitlab.issue"],
+  [{ event_name: "user_add_to_group" }, "gitlab.user_add_to_group"],
+])("GitLab's signed %j has the id and the type that it has with a token", async (body, type) => {
+  const { gitlabOptions } = await loadPage("production");
+  const consumer = { ...gitlabOptions, events: [ofType(type)] };
+  const signed = { provider: "standard", secret } as const;
+  const withSignature = (id: string) =>
+    queued(webhook("gitlab", signed)(signedRequest("gitlab", { ...signed, id, body })));
+  const withToken = (id: string) =>
+    queued(webhook("gitlab", { token })(signedRequest("gitlab", { token, id, body })));
+  expect(await consume(consumer, await withToken("1"))).toBe("sent");
+  expect(await consume(consumer, await withSignature("1"))).toBe("skipped");
+  expect(await consume(consumer, await withSignature("2"))).toBe("sent");
+  expect(await consume(consumer, await withSignature("2"))).toBe("skipped");
+});
+
+test("the recipe's own provider verifies a request, and its retry is a duplicate", async () => {
+  const { own } = await loadPage("production");
+  function post(attempt: number, key = secret) {
+    const body = JSON.stringify({ event_id: "1", event_type: "paid", attempt });
+    const seconds = `${Math.floor(Date.now() / 1_000)}`;
+    const signature = createHmac("sha256", key).update(`${seconds}:${body}`).digest("hex");
+    const headers = { "x-timestamp": seconds, "x-signature": signature };
+    return own(new Request("http://localhost/", { method: "POST", headers, body }));
+  }
+  const consumer = { events: [ofType("billing.paid")] };
+  expect((await post(1, "other")).status).toBe(401);
+  expect(await consume(consumer, await queued(post(1)))).toBe("sent");
+  expect(await consume(consumer, await queued(post(2)))).toBe("skipped");
 });

@@ -119,9 +119,11 @@ function toTokenEndpoint(
   provider: TokenProvider,
   options: Credentials,
 ): TokenEndpoint {
+  const known = Object.values(tokenProviders).find((knownProvider) => knownProvider === provider);
   if (options.secret !== undefined) {
+    const signingAdvice = known?.signingAdvice ? `${known.signingAdvice}. ` : "";
     throw new TypeError(
-      `The provider of the webhook ${name} sends a fixed token, which does not protect the body as a signature does. To accept that, pass the option token, and remove the option secret`,
+      `The provider of the webhook ${name} sends a fixed token, which does not protect the body as a signature does. ${signingAdvice}To accept the token, pass the option token, and remove the option secret`,
     );
   }
   const toToken = (value: unknown) => {
@@ -137,7 +139,7 @@ function toTokenEndpoint(
       `A token of the webhook ${name} has a line break or another character that is not printable ASCII. A header cannot carry that safely. Copy the token again, or choose another one`,
     );
   };
-  const known = Object.values(tokenProviders).find((knownProvider) => knownProvider === provider);
+
   const [first, ...others] = [options.token].flat();
   return { kind: "token", name, provider, known, tokens: [toToken(first), ...others.map(toToken)] };
 }

@@ -89,7 +89,10 @@ export interface KnownProvider extends WebhookProvider, KnownDetails {
   readonly signatureHeaders: readonly string[];
 }
 
-export interface KnownTokenProvider extends TokenProvider, KnownDetails {}
+export interface KnownTokenProvider extends TokenProvider, KnownDetails {
+  /** How to use the provider's signatures instead of its token, if it has both. */
+  readonly signingAdvice?: string;
+}
 
 /** Mistakes in copying a secret or a token. @see KnownDetails.secretFault */
 export function findPastingFault(secret: string): string | undefined {
@@ -283,13 +286,17 @@ const payjp: KnownTokenProvider = {
   ],
 };
 
+const GITLAB_SIGNS =
+  'For a signing token, set the option provider to "standard", and see "GitLab" in docs/recipes/payjp-gitlab.md';
+
 /** https://docs.gitlab.com/user/project/integrations/webhooks/#delivery-headers */
 const gitlab: KnownTokenProvider = {
   tokenHeader: "x-gitlab-token",
   secretFault: createSecretCheck(
     /^(glpat-|whsec_)/,
-    "is an access token or a signing token. Pass the text of the webhook's field Secret token",
+    `is an access token or a signing token. Pass the text of the webhook's field Secret token. ${GITLAB_SIGNS}`,
   ),
+  signingAdvice: GITLAB_SIGNS,
   formatAdvice: "At GitLab, remove the webhook's custom template, or let it make a JSON object",
   idAdvice: "Use GitLab 17.4 or later",
   // X-Gitlab-Webhook-UUID is new in each resend. X-Gitlab-Event-UUID is shared by events that cause

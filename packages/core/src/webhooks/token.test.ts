@@ -63,6 +63,7 @@ test.each<[RegExp, string, object | undefined]>([
   ],
   [/remove the option secret/, "payjp", { secret: token }],
   [/remove the option secret/, "gitlab", { secret: token, token }],
+  [/signing token, set the option provider to "standard"/, "gitlab", { secret: "whsec_a2V5" }],
   [/remove the option secret/, "shop", { secret: token, provider: own }],
   [/no token/, "payjp", undefined],
   [/no token/, "payjp", { token: " \n" }],
