@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { close, listen } from "@todoke/local/base/server";
 import { block, readDocsPage, writeExample, writeInto } from "@todoke/testing/manual";
 import { startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
+import { shell } from "@todoke/testing/shell";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Running, startTodoke, todoke } from "./command.ts";
 import { checkTypes, installInto } from "./install.ts";
@@ -141,6 +142,20 @@ test("the route and the script send invoices, and each gets a follow-up from a s
   await expect
     .poll(() => published("placed/I-"), patiently)
     .toEqual(new Set(ids.map((id) => `placed/${id}`)));
+});
+
+test("the route answers 500 if the component is not linked, so that the caller retries", async () => {
+  const code = `const { handler } = await import("./src/payments.ts");
+    const body = JSON.stringify({ invoiceId: "I-9", customerId: "C-7", yen: 1 });
+    const requestContext = { domainName: "localhost", http: { method: "POST" } };
+    const answer = await handler({ rawPath: "/payments", headers: {}, body, requestContext });
+    console.log(answer.statusCode);`;
+  writeInto(app, "unlinked.js", code);
+  const output = await shell(app, `"${process.execPath}" unlinked.js`, {
+    SST_RESOURCE_App: '{ "name": "shop", "stage": "local" }',
+    SST_RESOURCE_Billing: '{ "name": "Billing" }',
+  });
+  expect(output).toMatch(/No Todoke component is linked.*\n500\n$/s);
 });
 
 test("each mail is sent once, although Resend's SDK returns a 429 and a lost answer as values", async () => {

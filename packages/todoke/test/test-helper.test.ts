@@ -51,9 +51,66 @@ test("a declined order stays declined after a top-up", async () => {
   expect(rows).toEqual([{ pk: "wallet#W", yen: 140 }]);
 });`;
 
+/** The examples of the README, of a busy row, of retries and of a deleted row. */
+const EXAMPLES_TEST = `
+import { tryConsumer, tryEvent } from "todoke/test";
+import { defineEvent, unlessSuperseded } from "todoke";
+import { expect, test, vi } from "vitest";
+import * as z from "zod";
+import { Customer, customerRenamed, saleMade, time } from "./events.ts";
+import { invoicePaid } from "./readme.ts";
+import { addressGiven } from "./retries.ts";
+
+const messages = (type: string, ...payloads: object[]) => payloads.map((data) => ({ body: { type, data } }));
+
+test("the README's definition adds each invoice once", async () => {
+  const [first, second] = ["I-1", "I-2"].map((invoiceId) => ({ invoiceId, customerId: "C", yen: 500 }));
+  const { rows } = await tryConsumer({ events: [invoicePaid] }, messages("invoice.paid", first!, first!, second!));
+  expect(rows).toMatchObject([{ customerId: "C", yen: 1000 }]);
+});
+
+test("each sale is added to its day once", async () => {
+  const sales = ["1", "2", "1", "3"].map((saleId) => ({ saleId, day: "2030-04-01", yen: 100 }));
+  const { rows, warnings } = await tryConsumer({ events: [saleMade] }, messages("sale.made", ...sales));
+  expect(rows).toMatchObject([{ day: "2030-04-01", yen: 300 }]);
+  expect(warnings).toEqual([]);
+});
+
+test("each answer of the service has the outcome of its comment", async () => {
+  const answer = (status: number) => {
+    vi.spyOn(globalThis, "fetch").mockResolvedValue(new Response("Kyoto", { status, headers: { "retry-after": "120" } }));
+    return tryEvent(addressGiven, { id: "1", zip: "600-8216" });
+  };
+  expect((await answer(200)).notification?.body).toContain('"address":"Kyoto"');
+  await expect(answer(400)).rejects.toMatchObject({ reason: "given_up" });
+  await expect(answer(429)).rejects.toMatchObject({ name: "Error", cause: { name: "RetryAfter" } });
+  await expect(answer(503)).rejects.toMatchObject({ name: "Error", cause: { message: "The service answered 503" } });
+});
+
+test("a late update does not fill a row that keeps the time of its deletion", async () => {
+  const deleted = defineEvent({
+    type: "deleted",
+    schema: z.object({ at: time }),
+    eventId: () => "deleted",
+    write: ({ at }) => [unlessSuperseded(Customer.put({ customerId: "C", renamedAt: at })
+      .where((row, { notExists, lte }) => \`\${notExists(row.renamedAt)} OR \${lte(row.renamedAt, at)}\`))],
+  });
+  const rename = (day: number) => messages("customer.renamed", { renameId: \`\${day}\`, customerId: "C", name: "Mori", renamedAt: \`2030-04-0\${day}T00:00:00Z\` });
+  const all = [...rename(1), ...messages("deleted", { at: "2030-04-03T00:00:00Z" }), ...rename(2)];
+  const { events, rows } = await tryConsumer({ events: [customerRenamed, deleted] }, all);
+  expect(events.map(({ outcome }) => outcome)).toEqual(["recorded", "recorded", "superseded"]);
+  expect(rows[0]).not.toHaveProperty("name");
+});`;
+
 test("the docs' definitions compile, and their tests pass silently without links", async () => {
   const { folder, node } = createApp({
-    "src/events.ts": buildEventsFile(),
+    "src/events.ts": `${buildEventsFile()} ${readContinuations("recipes/busy-row.md")} export { Customer };`,
+    "src/readme.ts": `import { defineEvent } from "todoke";
+      import * as z from "zod";
+      import { Balance } from "./events.ts";
+      ${block("../README.md", "export const invoicePaid")}`,
+    "src/retries.ts": readContinuations("retries.md"),
+    "src/examples.test.ts": EXAMPLES_TEST,
     "src/events.test.ts":
       block("testing.md", "// src/events.test.ts") + readContinuations("recipes/test-messages.md"),
     "src/statistics.ts": block("subscribers.md", "// src/statistics.ts"),
@@ -66,7 +123,7 @@ test("the docs' definitions compile, and their tests pass silently without links
   });
   const { stdout, stderr } = node("node_modules/vitest/vitest.mjs", "run", "--no-cache");
   expect(stderr).toBe("");
-  expect(stdout).toContain("5 passed (5)");
+  expect(stdout).toContain("9 passed (9)");
   expect(await shell(folder, TSC)).toBe("");
 });
 
