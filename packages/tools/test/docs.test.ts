@@ -84,12 +84,16 @@ test("no shell block of any page has a comment", () => {
   expect(found).toEqual([]);
 });
 
-test("both READMEs have the same commands and links, and list every page", () => {
+test.each(["README", "docs/README"])("%s has the same commands and links in Japanese", (name) => {
   const links = (page: string) => linksOf(page).map((link) => link.replace(/[.-]ja\./, "."));
   const commands = (page: string) => all(read(page), /^(npm .+)/gm);
-  expect(links("README.ja.md")).toEqual(links("README.md"));
-  expect(commands("README.ja.md")).toEqual(commands("README.md"));
-  expect(links("README.md")).toEqual(expect.arrayContaining(manual));
+  expect(links(`${name}.ja.md`)).toEqual(links(`${name}.md`));
+  expect(commands(`${name}.ja.md`)).toEqual(commands(`${name}.md`));
+});
+
+test("the table of contents lists every page", () => {
+  const listed = linksOf("docs/README.md").map((link) => `docs/${link}`);
+  expect(manual.filter((page) => !listed.includes(page))).toEqual(["docs/README.md"]);
 });
 
 test("Getting started has the same code and links in Japanese", () => {
@@ -101,7 +105,7 @@ test("Getting started has the same code and links in Japanese", () => {
       one.replace(/(?<=\S) +\/\/ .*/g, ""),
     );
   const links = (page: string) =>
-    linksOf(page).filter((link) => !/^(#|getting-started|\.\.\/README)/.test(link));
+    linksOf(page).filter((link) => !/^(#|getting-started|README)/.test(link));
   expect(code(english).length).toBeGreaterThan(10);
   // The Japanese dashboard has its own name for the state.
   expect(code(japanese)).toEqual(code(english).filter((one) => one !== "`sent`"));
@@ -130,11 +134,11 @@ test("Procedures leads to the steps for a restore and for mark-applied", () => {
   );
 });
 
-test("the README lists each recipe by its title", () => {
+test("the table of contents lists each recipe by its title", () => {
   const recipes = globSync("docs/recipes/*.md", { cwd: root });
   expect(recipes.length).toBeGreaterThan(10);
-  const links = recipes.map((page) => `[${all(read(page), /^# (.+)/g)}](${page})`);
-  expect(links.filter((link) => !read("README.md").includes(link))).toEqual([]);
+  const links = recipes.map((page) => `[${all(read(page), /^# (.+)/g)}](${page.replace("docs/", "")})`);
+  expect(links.filter((link) => !read("docs/README.md").includes(link))).toEqual([]);
 });
 
 test("no page of the manual sends its reader to an ADR", () => {
