@@ -11,8 +11,8 @@ import { expect, onTestFinished, test } from "vitest";
 
 const world = useWorld(startApiWorld);
 
-/** The table of routes in the manual, as "GET /me: viewer". */
-const documented = readFileSync(new URL("../../../docs/api.md", import.meta.url), "utf8")
+/** The table of routes in the README, as "GET /me: viewer". */
+const documented = readFileSync(new URL("../README.md", import.meta.url), "utf8")
   .split("\n")
   .filter((line) => /^\| `(GET|POST|PUT) /.test(line))
   .flatMap((line) => {
@@ -20,7 +20,7 @@ const documented = readFileSync(new URL("../../../docs/api.md", import.meta.url)
     return routes.split(", ").map((name) => `${name}: ${role}`);
   });
 
-test("every route is in the manual, and needs the role that is listed there", async () => {
+test("every route is in the README, and needs the role that is listed there", async () => {
   const response = await world.app.request("/api/openapi.json");
   const { openapi, paths } = JSON.parse(await response.text());
   expect(openapi).toBe("3.1.0");

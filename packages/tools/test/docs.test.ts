@@ -23,11 +23,16 @@ const anchorsOf = (page: string) =>
       .replaceAll(" ", "-"),
   );
 
-test("docs/guarantees.md names tests that exist", () => {
+test.each([
+  ["docs/guarantees.md", 14],
+  ["packages/operations/README.md", 4],
+])("%s names tests that exist", (page, least) => {
   // `[file](path): *words of the test's title*`
-  const named = [...read("docs/guarantees.md").matchAll(/\]\(\.\.\/([^)]+)\): \*([^*]+)\*/g)];
-  expect(named.length).toBeGreaterThanOrEqual(14);
-  const missing = named.filter(([, path = "", words = ""]) => !read(path).includes(words));
+  const named = [...read(page).matchAll(/\]\(([^)]+)\): \*([^*]+)\*/g)];
+  expect(named.length).toBeGreaterThanOrEqual(least);
+  const missing = named.filter(
+    ([, path = "", words = ""]) => !read(resolve(root, dirname(page), path)).includes(words),
+  );
   expect(missing.map(([text]) => text)).toEqual([]);
 });
 

@@ -1,6 +1,5 @@
-// Each warning: its code, its text, and notes in its doc comment. The manual lists every code. A warning
-// gets a row there if it alerts, or if its comment ends with a sentence that starts with "See". After a
-// change, renew docs/warnings.md:
+// Each warning: its code, its text, and notes in its doc comment. The manual lists every code, with
+// the first link after "See" in its comment. After a change, renew docs/warnings.md:
 //
 //   npm test -- warning-table.test --update
 //
