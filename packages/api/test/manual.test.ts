@@ -69,15 +69,15 @@ test.skipIf(!hasTools)("the shell example works behind CloudFront", async () => 
   expect(output).toMatch(/"event_id":"I-1001".*\{"outcome":"sent"\}$/);
 });
 
-test("the Node example works behind CloudFront, and needs both of its headers", async () => {
-  const [script = ""] = blocks("js");
-  const node = (code: string) => run(process.execPath, "--input-type=module", "-e", code);
-  expect(await node(script)).toBe("done\n");
-  await expect(node(script.replace("x-amz-content-sha256", "x-other"))).rejects.toThrow(
-    "Error: 403",
-  );
-  const withBearer = script.replace('"x-ops-token":', 'authorization: "Bearer " +');
-  await expect(node(withBearer)).rejects.toThrow("Error: 401");
+test.skipIf(!hasTools)("the shell example needs both of its headers", async () => {
+  const statusOf = (header: string, other: string) =>
+    run(
+      "sh",
+      "-ec",
+      blocks("sh").join("\n").replaceAll(header, other).replaceAll("-sS", "-sS -w ' %{http_code}'"),
+    );
+  expect(await statusOf("x-amz-content-sha256", "x-other")).toMatch(/ 403$/);
+  expect(await statusOf("X-Ops-Token:", "Authorization: Bearer")).toMatch(/ 401$/);
 });
 
 test("the table of jobs has exactly the actions that the API takes", () => {

@@ -92,7 +92,9 @@ test("the command of the manual proves the guarantees, and removes its stage", s
   const left = [...retained, ...stored].map((name) =>
     name.replace(/^(sst-\w+-)\w+$/, "$1…").replace(String(stage), "…"),
   );
-  const listed = readDocsPage("first-deploy.md").match(/(?<=`)(sst-\w+-…|\/sst\/[\w/…-]+)(?=`)/g);
+  const listed = readDocsPage("../packages/prove/README.md").match(
+    /(?<=`)(sst-\w+-…|\/sst\/[\w/…-]+)(?=`)/g,
+  );
   expect(new Set(left)).toEqual(new Set(listed));
 });
 

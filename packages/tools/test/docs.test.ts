@@ -142,7 +142,9 @@ test("Procedures leads to the steps for a restore and for mark-applied", () => {
 test("the table of contents lists each recipe by its title", () => {
   const recipes = globSync("docs/recipes/*.md", { cwd: root });
   expect(recipes.length).toBeGreaterThan(10);
-  const links = recipes.map((page) => `[${all(read(page), /^# (.+)/g)}](${page.replace("docs/", "")})`);
+  const links = recipes.map(
+    (page) => `[${all(read(page), /^# (.+)/g)}](${page.replace("docs/", "")})`,
+  );
   expect(links.filter((link) => !read("docs/README.md").includes(link))).toEqual([]);
 });
 

@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { type ReasonWords, words } from "./en/dead-letters.ts";
 
 const file = join(import.meta.dirname, "../../../../docs/dead-letters.md");
-const TABLE = /(?<=\| reason \| what it means \|.*\n\| --- .*\n)[\s\S]*?(?=\n<!-- \/generated -->)/g;
+const TABLE =
+  /(?<=\| reason \| what it means \|.*\n\| --- .*\n)[\s\S]*?(?=\n<!-- \/generated -->)/g;
 /** The page lists these reasons first. */
 const COMMON =
   /^(schema_failed|unknown_type|definition_failed|payload_mismatch|business_conflict|row_missing|not_yet|given_up)$/;
