@@ -20,19 +20,22 @@ import { send } from "todoke/send";
 import { bookingChanged } from "./src/bookings.ts";
 await send(bookingChanged, JSON.parse(readFileSync("changes.json", "utf8")));`;
 
-/** One run of the cron. With a second argument, it dies after that many sends, before the delete. */
+/** One run of the cron. With the arguments `Delete 3`, it dies just before its third delete. */
 const CRON = `import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import { SQSClient } from "@aws-sdk/client-sqs";
 import { sendDueTimers } from "./src/timers.ts";
-const [now, killAt] = process.argv.slice(2);
-const { send } = DynamoDBClient.prototype;
-let deletes = 0;
-DynamoDBClient.prototype.send = function (command, ...rest) {
-  if (command.constructor.name.startsWith("Delete") && ++deletes === Number(killAt)) {
-    console.log("killed");
-    process.kill(process.pid, "SIGKILL");
-  }
-  return send.call(this, command, ...rest);
-};
+const [now, fatalCommand, fatalNumber] = process.argv.slice(2);
+let count = 0;
+for (const { prototype } of [DynamoDBClient, SQSClient]) {
+  const { send } = prototype;
+  prototype.send = function (command, ...rest) {
+    if (command.constructor.name.startsWith(fatalCommand) && ++count === Number(fatalNumber)) {
+      console.log("killed");
+      process.kill(process.pid, "SIGKILL");
+    }
+    return send.call(this, command, ...rest);
+  };
+}
 await sendDueTimers(new Date(now));`;
 
 let system: Running;
@@ -66,8 +69,8 @@ afterAll(async () => {
 });
 
 const rowsOf = (table: string) => createDirectRows(clients.dynamodb).all(table);
-const runCron = (now: string, killAt = "never") =>
-  todoke(app, `exec -- node cron.js ${now} ${killAt}`).ended;
+const runCron = (now: string, killBefore = "Nothing 0") =>
+  todoke(app, `exec -- node cron.js ${now} ${killBefore}`).ended;
 
 const change = (bookingId: string, revision: number, remindAt: string | null) => ({
   bookingId,
@@ -114,9 +117,11 @@ test("two crons at once, killed between send and delete, give each booking one r
   expect(await rowsOf("Timers")).toHaveLength(30);
 
   const now = "2029-01-01T00:01:00Z";
-  const killed = await Promise.all([runCron(now, "3"), runCron(now, "7")]);
+  // Alone, because a second cron would send a timer that this one has deleted too early.
+  expect((await runCron(now, "SendMessage 2")).stdout).toBe("killed\n");
+  const killed = await Promise.all([runCron(now, "Delete 3"), runCron(now, "Delete 7")]);
   expect(killed.map(({ stdout }) => stdout)).toEqual(["killed\n", "killed\n"]);
-  expect((await rowsOf("Timers")).length).toBeGreaterThanOrEqual(22);
+  expect((await rowsOf("Timers")).length).toBeGreaterThanOrEqual(21);
   expect(await Promise.all([runCron(now), runCron(now)])).toMatchObject([
     { status: 0 },
     { status: 0 },
