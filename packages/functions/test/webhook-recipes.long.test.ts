@@ -69,6 +69,7 @@ async function loadPage(stage: string, edit = (code: string) => code) {
     recipe("payjp-gitlab", "export const payjp"),
     recipe("webhook-ids", "const switchAt").replace("stripeInvoicePaid", "switching"),
     recipe("reopened-invoice", "const secondPayments"),
+    block("upgrades/0.8.md", "import type { Message }"),
     block("webhooks.md", "import { signedRequest }"),
     recipe("webhook-provider", "const billing").replace("const billing", "export const own"),
     `export const gitlabOptions = { ${recipe("payjp-gitlab", "overrideType:")} };`,
@@ -478,6 +479,38 @@ describe("Shopify", () => {
     expect(await balances()).toEqual([600]);
   });
 
+  test("an app with the earlier example switches its ids, and books no retry", async () => {
+    const earlier = defineEvent({
+      type: "shopify.orders/paid",
+      schema: z.object({ admin_graphql_api_id: z.string() }),
+      eventId: (paid, { id, source, type, attributes }) => {
+        const eventId = attributes["X-Shopify-Event-Id"];
+        return eventId ? `${type}/${source}/${eventId}/${paid.admin_graphql_api_id}` : id;
+      },
+      identity: (payload) => Object(payload).total_price,
+      notify: () => ({}),
+    });
+    const { shopifyOrderPaid: switched } = await loadPage("production", (code) =>
+      code.replace(/eventId: \(order\) => .*/, "eventId: switchedOrderId,"),
+    );
+    for (const old of [() => request("W-1", change), () => request("W-2")]) {
+      expect(await deliver(earlier, old())).toBe("sent");
+      expect(await deliver(switched, old())).toBe("skipped");
+    }
+    // The copy of a second subscription.
+    expect(await deliver(switched, request("W-3", change))).toBe("payload_mismatch");
+
+    const payLater = (id: string) => {
+      const headers = {
+        "x-shopify-event-id": id,
+        "x-shopify-triggered-at": "2030-04-01T00:00:00.000000000Z",
+      };
+      return deliver(switched, request(id, headers, { admin_graphql_api_id: "O-2" }));
+    };
+    expect([await payLater("E-2"), await payLater("E-3")]).toEqual(["recorded", "skipped"]);
+    expect(await balances()).toEqual([500]);
+  });
+
   test("the copies of two subscriptions have the same attributes, however they are sent", async () => {
     const definition = defineEvent({
       type: "shopify.orders/paid",
@@ -539,6 +572,16 @@ test.each([
   expect(await consume(consumer, await withSignature("1"))).toBe("skipped");
   expect(await consume(consumer, await withSignature("2"))).toBe("sent");
   expect(await consume(consumer, await withSignature("2"))).toBe("skipped");
+});
+
+test("no wildcard drops GitLab's event without a type", async () => {
+  const { gitlabOptions } = await loadPage("production");
+  const signed = { provider: "standard", secret } as const;
+  const request = signedRequest("gitlab", { ...signed, body: { from: "a custom template" } });
+  const consumer = { ...gitlabOptions, events: [ofType("gitlab.push")], ignore: ["gitlab.*"] };
+  expect(await consume(consumer, await queued(webhook("gitlab", signed)(request)))).toBe(
+    "unknown_type",
+  );
 });
 
 test("the recipe's own provider verifies a request, and its retry is a duplicate", async () => {
