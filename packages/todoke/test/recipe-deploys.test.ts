@@ -91,7 +91,7 @@ test("the login's command gets an ID token from the client that the dashboard ex
     response.end(JSON.stringify({ AuthenticationResult: { AccessToken: "a", IdToken: "i" } }));
   });
   onTestFinished(() => close(cognito));
-  const command = block("recipes/company-login.md", "aws cognito-idp").trim();
+  const command = block("recipes/company-login.md", "login=").trim();
   const url = `http://127.0.0.1:${await listen(cognito, [0])}`;
   const output = await shell(app, `${command} --endpoint-url ${url}`, {
     PATH: process.env.PATH,
@@ -100,14 +100,14 @@ test("the login's command gets an ID token from the client that the dashboard ex
     AWS_EC2_METADATA_DISABLED: "true",
     CLIENT_ID: "client",
     NAME: "hanako",
-    PASSWORD: "a, b=$c",
+    PASSWORD: '-a, "b"=$c',
   });
   expect(output).toBe("i\n");
   expect(requests).toEqual([
     {
       ClientId: "client",
       AuthFlow: "USER_PASSWORD_AUTH",
-      AuthParameters: { USERNAME: "hanako", PASSWORD: "a, b=$c" },
+      AuthParameters: { USERNAME: "hanako", PASSWORD: '-a, "b"=$c' },
     },
   ]);
 });

@@ -17,8 +17,8 @@ const patiently = { timeout: 120_000, interval: 300 };
 
 const PRODUCER = `import { readFileSync } from "node:fs";
 import { send } from "todoke/send";
-import { bookingChanged } from "./src/bookings.ts";
-await send(bookingChanged, JSON.parse(readFileSync("changes.json", "utf8")));`;
+import { reminderSet } from "./src/bookings.ts";
+await send(reminderSet, JSON.parse(readFileSync("changes.json", "utf8")));`;
 
 /** One run of the cron. With the arguments `Delete 3`, it dies just before its third delete. */
 const CRON = `import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
@@ -75,7 +75,6 @@ const runCron = (now: string, killBefore = "Nothing 0") =>
 const change = (bookingId: string, revision: number, remindAt: string | null) => ({
   bookingId,
   revision,
-  email: "hanako@example.com",
   remindAt,
 });
 
@@ -92,7 +91,7 @@ async function apply(...changes: ReturnType<typeof change>[]) {
   writeInto(app, "changes.json", JSON.stringify([...changes, ...changes]));
   const { status, output } = await todoke(app, "exec -- node produce.js").ended;
   expect(status, output).toBe(0);
-  await waitForReceipts(changes.map((sent) => `booking/${sent.bookingId}/${sent.revision}`));
+  await waitForReceipts(changes.map((sent) => `set/${sent.bookingId}/${sent.revision}`));
 }
 
 async function waitForReceipts(ids: readonly string[]) {
