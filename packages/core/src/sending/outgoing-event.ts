@@ -109,7 +109,7 @@ type RefusalOptions<Missing> = ErrorOptions & { readonly indexes?: readonly numb
 /** A payload would become a dead letter, or SQS would refuse it. No event of the call was sent. */
 export class SendRefused extends Error {
   override readonly name = "SendRefused";
-  /** The index of each refused payload in the call, from 0. Empty if the fault is not in a payload. */
+  /** The index of each refused payload, from 0. Empty if the whole call is refused, as for a missing link. */
   readonly indexes: readonly number[];
 
   constructor(message?: string, options?: RefusalOptions<undefined>);
