@@ -145,6 +145,8 @@ test("a new system passes, with one line for each check", async () => {
     "The stage local passed (ok: 18, note: 2).",
     "",
   ]);
+  // The option would change nothing here, and the app may have set it already.
+  expect(stdout).not.toContain("onCall");
   expect(status).toBe(0);
 });
 

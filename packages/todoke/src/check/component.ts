@@ -78,7 +78,7 @@ export async function checkComponent(
           ),
         ),
     url === undefined ? [] : runCheck("dashboard", undefined, () => checkDashboard(url)),
-    runCheck("alarms", undefined, () => checkAlarms(component.alarmTopic, sns)),
+    runCheck("alarms", undefined, () => checkAlarms(component, sns)),
   ]);
   const { checks: _, ...subscriberAnswers } = await subscribers;
   const answers = { topic, consumer: (await consumer).answer, ...subscriberAnswers };

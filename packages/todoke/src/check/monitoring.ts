@@ -4,6 +4,7 @@ import { errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import { countSubscriptions } from "@todoke/operations/health/checks";
 import { type Findings, failure, note, ok, toSentence, warning } from "./finding.ts";
+import type { DeployedComponent } from "./stage.ts";
 
 // The checks of `todoke check` for what operators use to watch a stage: its alarms and its
 // dashboard.
@@ -14,7 +15,11 @@ import { type Findings, failure, note, ok, toSentence, warning } from "./finding
  * An unconfirmed address is only a warning: right after the first deploy, the confirmation mails
  * are still unread.
  */
-export async function checkAlarms(topicArn: string | undefined, sns: SNSClient): Promise<Findings> {
+export async function checkAlarms(
+  { alarmTopic: topicArn, localLambda }: DeployedComponent,
+  sns: SNSClient,
+): Promise<Findings> {
+  if (localLambda !== undefined) return [note("The local system has no alarms.")];
   if (topicArn === undefined) return [note("There are no alarms.", "For production, set onCall.")];
   const { confirmed, awaiting_confirmation } = await countSubscriptions({ sns, topicArn });
   return [
