@@ -63,6 +63,7 @@ test("the timers' cron runs each minute, may send, and has an alarm that also se
     dimensions: { FunctionName: outputs.name },
     treatMissingData: "breaching",
     alarmActions: alarm("EventsSweeperMissedAlarm").alarmActions,
+    okActions: alarm("EventsSweeperMissedAlarm").alarmActions,
   });
 });
 

@@ -104,9 +104,12 @@ async function waitForReceipts(ids: readonly string[]) {
   await expect.poll(isDone, patiently).toEqual([]);
 }
 
+const readNotifications = () =>
+  readLines("announcements.jsonl").map((line) => JSON.parse(line.Message));
+
 /** The ids of the published reminders. A subscriber skips the copies of one id. */
 const remindersOf = (prefix: string) =>
-  [...new Set(readLines("announcements.jsonl").map((line) => JSON.parse(line.Message).event_id))]
+  [...new Set(readNotifications().map((notification) => notification.event_id))]
     .filter((id) => id.startsWith(`reminder/${prefix}`))
     .sort();
 
@@ -161,6 +164,9 @@ test("a reminder comes at its last time, and not after a cancellation", async ()
     "reminder/one-moved/2",
     "reminder/one-reordered/2",
   ]);
+  expect(readNotifications()).toContainEqual(
+    expect.objectContaining({ booking_id: "one-moved", revision: 2 }),
+  );
   expect(await rowsOf("Timers")).toMatchObject([{ at: "2030-04-02T00:00:00.001Z" }]);
 });
 
