@@ -416,8 +416,8 @@ export function createPool(options: PoolOptions) {
       handover.reject(cancelSignal.reason);
     };
     cancelSignal.addEventListener("abort", cancel);
-    const isAnyBusy = workers.size > idle.size;
-    const scaleUp = setTimeout(serve, isAnyBusy ? SCALE_UP_MILLISECONDS : 0);
+    const areAllBusy = workers.size > 0 && idle.size === 0;
+    const scaleUp = setTimeout(serve, areAllBusy ? SCALE_UP_MILLISECONDS : 0);
     return handover.promise.finally(() => {
       clearTimeout(scaleUp);
       cancelSignal.removeEventListener("abort", cancel);

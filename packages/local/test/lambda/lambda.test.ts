@@ -199,6 +199,18 @@ describe("a pool", () => {
     expect(pool.workers).toHaveLength(2);
   });
 
+  test("hands out an idle environment at once, also while another is busy", async () => {
+    const { pool } = poolOf("export const handler = async () => {}");
+    await pool.acquire();
+    const idle = await pool.acquire();
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    pool.release(idle);
+    const acquiring = pool.acquire().catch(() => "stopped");
+    await vi.advanceTimersByTimeAsync(1);
+    expect(await Promise.race([acquiring, "still waiting"])).toBe(idle);
+  });
+
   test("reuses the latest environment, so that the others are stopped", async () => {
     const { pool } = poolOf("export const handler = async () => {}");
     const [one, other] = [await pool.acquire(), await pool.acquire()];
