@@ -37,6 +37,7 @@ test("no frozen file of a release is changed, added or removed", () => {
     "0.5": "04583b6a381d80f7",
     "0.6": "67b28a20f3d8ab21",
     "0.7": "47b2a142353b1ea8",
+    "0.8": "70ffb140d20a5017",
   });
 });
 
