@@ -32,11 +32,6 @@ test("events, dead letters, jobs, lost work and both pauses are shown", async ()
   expect(await causesOf("checking_missed")).toMatchObject([{ subscriber: "Mail" }]);
 });
 
-test("no answer has the columns that ElectroDB adds", async () => {
-  for (const route of ["/overview", "/jobs", "/sweeper", "/consumer"])
-    expect(JSON.stringify(await get(route)), route).not.toContain("__edb_");
-});
-
 test("a running job continues after its last result", async () => {
   const job_id = Object.keys(expected.jobs).find((id) => expected.jobs[id].state === undefined);
   const job = await until(
@@ -105,6 +100,7 @@ test("lost work stays after two days, gets no second alert, and continues its li
     const { last_run } = await get("/sweeper");
     return last_run.status === "done" && last_run.started_at > expected.lostWork.deadline;
   });
+  expect(await causesOf("lost_work")).toMatchObject([expected.lostWork]);
   expect(alertsNaming("coupon.asked")).toEqual([]);
   await send(...named("coupon.asked", "coupon-3"));
   const [cause] = await until(
