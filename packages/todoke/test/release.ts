@@ -33,7 +33,7 @@ const FUNCTIONS = {
   "0.2": ["api", "sweeper"],
   "0.5": inLibrary,
   "0.6": inLibrary,
-  "0.7": inLibrary,
+  "0.8": inLibrary,
 };
 
 export type Release = keyof typeof FUNCTIONS;

@@ -1,4 +1,4 @@
-// Version 0.7 continues what today's code has stored. This builds it from the git history.
+// Version 0.8 continues what today's code has stored. This builds it from the git history.
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { close, listen } from "@todoke/local/base/server";
@@ -7,8 +7,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { addRelease, hasRelease } from "../../release.ts";
 import { configuration, invoice, openStage } from "../../stage.ts";
 
-test.runIf(process.env.CI || hasRelease("0.7"))(
-  "0.7 continues a job, both pauses and an alert",
+test.runIf(process.env.CI || hasRelease("0.8"))(
+  "0.8 continues a job, both pauses and an alert",
   { timeout: 600_000 },
   async () => {
     const headings: string[] = [];
@@ -21,7 +21,7 @@ test.runIf(process.env.CI || hasRelease("0.7"))(
     const stage = await openStage();
     onTestFinished(stage.close);
     const { api } = stage;
-    const install = await addRelease(stage.app, "0.7");
+    const install = await addRelease(stage.app, "0.8");
     writeInto(
       stage.app,
       "sst.config.ts",
@@ -60,9 +60,9 @@ test.runIf(process.env.CI || hasRelease("0.7"))(
     const lists = await readLists();
     expect(JSON.stringify([lists, await api("/overview")])).not.toContain("__edb_");
 
-    install("0.7");
+    install("0.8");
     await stage.deploy();
-    expect((await api("/system/checks")).version).toBe("0.7.0");
+    expect((await api("/system/checks")).version).toBe("0.8.0");
     expect(await readLists()).toEqual(lists);
     expect(await sweep(2)).toEqual([]);
     expect(await api(`/jobs/${job.id}`)).toMatchObject({
