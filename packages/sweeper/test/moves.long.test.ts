@@ -193,6 +193,39 @@ test.each([
   },
 );
 
+test.each([
+  ["undelivered.resend", "dead_letters.discard"],
+  ["dead_letters.discard", "undelivered.resend"],
+] as const)(
+  "after %s and a later %s, they are over only when the check has passed the later one",
+  async (firstAction, lastAction) => {
+    const { mail, sweep, check } = await startMissed();
+    const [first, last] = await world.list("kind=undelivered");
+    await world.job(firstAction, { message_ids: [first.message_id] });
+    await mail.work();
+    await check(60);
+    await world.job(lastAction, { message_ids: [last.message_id] });
+    await mail.work();
+    expect(await sweep(3)).toEqual([]);
+    await check(60);
+    expect(await sweep(2)).toEqual([OVER]);
+  },
+);
+
+test("they are not over while SNS does not answer, because the check cannot run", async () => {
+  const { sweep, check } = await startMissed();
+  await discard();
+  const endOutage = world.gateway.onCall(({ operation }) =>
+    operation === "ListSubscriptionsByTopic" ? { kind: "dropConnection" } : pass,
+  );
+  onTestFinished(endOutage);
+  await check(60);
+  expect(await sweep(3)).toEqual([]);
+  endOutage();
+  await check(2, 2);
+  expect(await sweep(2)).toEqual([OVER]);
+});
+
 test("after Send again, the overview says that the check can find more", async () => {
   const { mail, check } = await startMissed();
   await resend();
