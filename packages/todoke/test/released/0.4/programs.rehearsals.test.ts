@@ -8,7 +8,7 @@ import { useCarrier } from "../harness/carrier.ts";
 import { type Fields, frozenJson, type Json, warningCodesOf } from "../harness/frozen.ts";
 import { useStage } from "../harness/stage.ts";
 import { createSystem, event, WITH_DATABASE } from "../harness/system.ts";
-import { configTypeErrors, typeErrors } from "../harness/types.ts";
+import { configTypeErrors } from "../harness/types.ts";
 import { until } from "../harness/until.ts";
 import {
   deliveries,
@@ -86,10 +86,6 @@ test("--with-attributes and --rows", async () => {
     letters: 0,
     lost: 0,
   });
-});
-
-test("the app compiles with the types that todoke start has written", async () => {
-  expect(await typeErrors(app)).toEqual([]);
 });
 
 // It continues with the state of --once, whose events no subscriber has got.

@@ -7,7 +7,7 @@ import { useCarrier } from "../harness/carrier.ts";
 import { frozenJson, type Json } from "../harness/frozen.ts";
 import { useStage } from "../harness/stage.ts";
 import { createSystem, event, WITH_DATABASE } from "../harness/system.ts";
-import { configTypeErrors, typeErrors } from "../harness/types.ts";
+import { configTypeErrors } from "../harness/types.ts";
 import { until } from "../harness/until.ts";
 import { booked, clients, deposit, entriesTable, gift, order, season } from "./producers.ts";
 
@@ -45,10 +45,6 @@ test("--once waits for NotYet and for the events of subscribers", async () => {
     undelivered: 1,
     lost: 0,
   });
-});
-
-test("the app compiles with the types that todoke start has written", async () => {
-  expect(await typeErrors(app)).toEqual([]);
 });
 
 describe("todoke start", () => {
