@@ -200,11 +200,11 @@ test.each([
   "after %s and a later %s, they are over only when the check has passed the later one",
   async (firstAction, lastAction) => {
     const { mail, sweep, check } = await startMissed();
-    const [first, last] = await world.list("kind=undelivered");
-    await world.job(firstAction, { message_ids: [first.message_id] });
+    const ids = (await world.list("kind=undelivered")).map(({ message_id }) => message_id);
+    await world.job(firstAction, { message_ids: ids.slice(0, 1) });
     await mail.work();
     await check(60);
-    await world.job(lastAction, { message_ids: [last.message_id] });
+    await world.job(lastAction, { message_ids: ids.slice(1) });
     await mail.work();
     expect(await sweep(3)).toEqual([]);
     await check(60);
