@@ -10,9 +10,9 @@ import { spawnOwn } from "../../src/base/own-process.ts";
 export type Command = ReturnType<typeof launch>;
 
 /** @param words e.g. `start --once` */
-export function npm(words: string, state: string): Command {
+export function npm(words: string, state: string, env?: NodeJS.ProcessEnv): Command {
   const [script = "", ...args] = words.split(" ");
-  return launch("npm", ["run", "--silent", script, "--", ...args, "--state", state], state);
+  return launch("npm", ["run", "--silent", script, "--", ...args, "--state", state], state, env);
 }
 
 /** Runs the example as `npm start` does, but without npm and `infra/`, with cached bundles, and without building the page. */
