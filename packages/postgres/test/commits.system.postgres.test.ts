@@ -292,6 +292,9 @@ test.each([
   const client = new PgClient(world.postgres.url);
   await client.connect();
   onTestFinished(() => client.end());
+  // This test queues queries on purpose, which pg has deprecated.
+  const warning = vi.spyOn(process, "emitWarning").mockReturnValue();
+  onTestFinished(() => warning.mockRestore());
   await client.query("begin");
   await client.query(last).catch(() => undefined);
   if (last === "select 1") void client.query("rollback");

@@ -18,7 +18,7 @@ process.on("SIGINT", () => {
 for (const signal of ["SIGTERM", "SIGHUP"]) process.on(signal, () => stop.abort());
 
 /** @returns nothing if Vitest succeeded without our reporter, as with `--reporter json` */
-async function runVitest({ args, usesPglite }: Run): Promise<Totals | undefined> {
+async function runVitest({ args, usesPglite }: Run, isBrief: boolean): Promise<Totals | undefined> {
   const folder = mkdtempSync(join(tmpdir(), "todoke-totals-"));
   const file = join(folder, "totals.json");
   const child = spawn(process.execPath, ["node_modules/vitest/vitest.mjs", "run", ...args], {
@@ -27,6 +27,7 @@ async function runVitest({ args, usesPglite }: Run): Promise<Totals | undefined>
     env: {
       ...process.env,
       TEST_TOTALS_FILE: file,
+      TEST_OUTPUT: isBrief ? "brief" : "full",
       ...(usesPglite && { TODOKE_TEST_POSTGRES: "pglite" }),
     },
   });
@@ -69,13 +70,13 @@ function printSummary(results: readonly Totals[], leftOut: readonly PartName[]):
 
 try {
   const args = process.argv.slice(2);
-  const { runs, leftOut } = planTestRuns(args);
+  const { runs, leftOut, isBrief } = planTestRuns(args);
   // With `--help`, Vitest's parser has already printed its help while it read the arguments.
   if (args.includes("--help") || args.includes("-h")) process.exit(0);
   if (runs.length === 0) throw new Error("No test file of these parts has that path.");
   const results: Totals[] = [];
   for (const run of runs) {
-    const totals = await runVitest(run);
+    const totals = await runVitest(run, isBrief);
     if (totals) results.push(totals);
   }
   if (results.length > 0) printSummary(results, leftOut);

@@ -21,6 +21,8 @@ export interface Plan {
   readonly runs: readonly Run[];
   /** Empty if the user gave a path. */
   readonly leftOut: readonly PartName[];
+  /** Whether to print a line for each package. Otherwise each file gets one, with its time. */
+  readonly isBrief: boolean;
 }
 
 /** What `--part` accepts. */
@@ -39,7 +41,7 @@ export function planTestRuns(argv: readonly string[]): Plan {
   const { filter: paths } = parseCLI(["vitest", "run", ...args]);
   // A path alone runs once, whichever parts it is in.
   if (named.length === 0 && paths.length > 0) {
-    return { runs: [{ args, usesPglite: false }], leftOut: [] };
+    return { runs: [{ args, usesPglite: false }], leftOut: [], isBrief: false };
   }
 
   const chosen = named.length > 0 ? named : defaultParts;
@@ -57,7 +59,8 @@ export function planTestRuns(argv: readonly string[]): Plan {
     return files.length > 0 ? [{ args: [...files, ...flags], usesPglite }] : [];
   });
   const leftOut = paths.length > 0 ? [] : partNames.filter((name) => !chosen.includes(name));
-  return { runs, leftOut };
+  const isBrief = paths.length === 0 && chosen.every((name) => defaultParts.includes(name));
+  return { runs, leftOut, isBrief };
 }
 
 const toPathFromRoot = (path: string) => relative(root, resolve(root, path)).replaceAll("\\", "/");
