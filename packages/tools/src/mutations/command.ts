@@ -1,5 +1,5 @@
 // `npm run test:mutations`: changes core's source in one place at a time, and counts how many
-// changes the quick tests find.
+// changes the tests find.
 import { execSync } from "node:child_process";
 import { existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";

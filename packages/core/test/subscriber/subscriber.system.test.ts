@@ -420,7 +420,7 @@ test("a notification is handled again after the handler threw or the process die
   });
   expect(failing).toMatchObject({
     kind: "given-back",
-    error: expect.stringMatching(/^Error: the mailer is down \(.*subscriber.test.ts:\d+\)$/),
+    error: expect.stringMatching(/^Error: the mailer is down \(.*subscriber.system.test.ts:\d+\)$/),
   });
   // This handler never returns, like a killed process. Its claim lasts until its timeout.
   void deliver("A-2", () => new Promise(() => {}));
