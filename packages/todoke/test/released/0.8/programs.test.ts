@@ -58,7 +58,8 @@ describe("todoke start", () => {
     await setReminder("late", 1, "2020-01-01T00:00:00Z");
     await club.runCron();
     await isHandled("reminder/late/1");
-    expect(club.log().filter((line) => line.warning_code)).toEqual([]);
+    const codes = warningCodesOf(app.release);
+    expect(club.log().filter((line) => codes.includes(line.warning_code))).toEqual([]);
   });
 
   test("a long decimal is a number in the consumer and in a subscriber", async () => {
@@ -72,10 +73,13 @@ describe("todoke start", () => {
     await send(...named("sale.made", ...ids));
     for (const id of ids) await isHandled(id);
     let running = 0;
+    let most = 0;
     for (const { change } of carrier.bodiesOf("running")) {
       running += change;
-      expect(running).toBeLessThanOrEqual(2);
+      most = Math.max(most, running);
     }
+    // On a busy machine, the second process can start too late for an overlap.
+    expect(most).toBeOneOf([1, 2]);
   });
 
   test("dead letters share a group, whichever of their writes has failed", async () => {

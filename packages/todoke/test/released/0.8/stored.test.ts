@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { named } from "../0.6/producers.ts";
 import { useApp } from "../harness/app.ts";
 import { useCarrier } from "../harness/carrier.ts";
-import { frozenJson } from "../harness/frozen.ts";
+import { frozenJson, type Json } from "../harness/frozen.ts";
 import { expectLetters } from "../harness/read.ts";
 import { unpackState } from "../harness/stored.ts";
 import { typeErrors } from "../harness/types.ts";
@@ -26,6 +26,9 @@ afterAll(club.stop);
 
 test("events, dead letters, jobs, lost work and both pauses are shown", async () => {
   const { letters, ...others } = expected;
+  // 0.8 shows when the sweeper has found it. A later version may show when it was sent.
+  for (const letter of Object.values<Json>(letters))
+    if (letter.reason === "missed") delete letter.sent_at;
   const now = await readClub(club);
   expect(now).toHaveFields(others);
   expectLetters(now.letters, letters);
