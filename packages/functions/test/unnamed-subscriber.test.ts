@@ -51,12 +51,16 @@ test.each([
   ["", ["subscriber_without_name", "subscriber_without_inbox"]],
   ['await trySubscriber(handler, { eventId: "A", eventType: "paid", body: {} })', []],
 ])("a program without `subscribe` that runs '%s' ends with the warnings %j", (code, warnings) => {
-  const fileOf = (path: string) => JSON.stringify(new URL(path, import.meta.url).href);
+  // From this folder, the program gets the same copy of `functions` as `trySubscriber` does. The
+  // mutation tests have two copies.
+  const cwd = new URL("../../todoke", import.meta.url);
   const program = `
-    const { trySubscriber } = await import(${fileOf("../../todoke/src/test.ts")});
-    const { createSubscriber } = await import(${fileOf("../src/library/create-subscriber.ts")});
+    const { trySubscriber } = await import("./src/test.ts");
+    const { createSubscriber } = await import("@todoke/functions/create-subscriber");
     const handler = createSubscriber({ on: async () => {} });
     ${code}`;
-  const output = execFileSync(process.execPath, ["--input-type=module", "-e", program]).toString();
+  const output = execFileSync(process.execPath, ["--input-type=module", "-e", program], {
+    cwd,
+  }).toString();
   expect(output.match(/subscriber_without_\w+/g) ?? []).toEqual(warnings);
 });
