@@ -54,7 +54,9 @@ test("the work behind each pause is done after it", async () => {
   await isHandled("reminder/queued/1");
   expect(countMails("pending")).toBe(0);
   await post("/sweeper/resume", { reason });
-  await afterSweeps("the sweeper sends it", () => countMails("pending"));
+  // Only one move of the clock, because the next test needs an alert that has not ended yet.
+  await passMinutes(2);
+  await isHandled("pending");
   expect(carrier.bodiesOf("mail/pending")).toMatchObject([{ value: DECIMAL }]);
 });
 
