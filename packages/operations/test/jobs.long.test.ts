@@ -27,9 +27,12 @@ test("a redrive reports each event as recorded, duplicate or failed again, with 
   expect(JSON.stringify(body)).not.toMatch(/bad-\d\b|currency/);
   expect(await world.eventIds()).toEqual(["bad-1", "bad-0"]);
   expect((await world.get("/activity")).items).toMatchObject([{ job: { id: job.id } }]);
-  expect((await world.get("/events/valid")).timeline).toContainEqual(
-    expect.objectContaining({ action: "dead_letters.redrive", job_id: job.id }),
-  );
+  // The redrive has caused one recording, and came after the other.
+  const redrive = { action: "dead_letters.redrive", job_id: job.id };
+  const recording = [{ kind: "received" }, { kind: "recorded" }, { kind: "sent" }];
+  const timelineOf = async (id: string) => (await world.get(`/events/${id}`)).timeline.slice(0, 4);
+  expect(await timelineOf("valid")).toMatchObject([redrive, ...recording]);
+  expect(await timelineOf("known")).toMatchObject([...recording, redrive]);
 });
 
 test("a redriven dead letter stays open until its result, which counts even after the job's end", async () => {

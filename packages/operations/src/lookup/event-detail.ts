@@ -49,14 +49,14 @@ export async function viewEvent(
     return {
       ...common,
       receipt,
-      timeline: [...recorded, ...buildTimeline(undefined, entries)],
+      timeline: insertRecording(recorded, buildTimeline(undefined, entries)),
     };
   }
   const row = readRow(current);
   return {
     ...common,
     event: toEvent(row, context.clock()),
-    timeline: buildTimeline(row, entries),
+    timeline: insertRecording(toRecordingSteps(row), buildTimeline(row, entries)),
     source: { message_id: row.source.message_id, trace_id: row.source.trace_id },
     // Saves the reads of business rows that a viewer would not get.
     payload: hasRole(caller, "operator") ? await readPayload(row, current, context) : undefined,
@@ -166,7 +166,7 @@ export function buildLogUrl(context: HealthContext, eventId?: string): string | 
 }
 
 /**
- * Builds the timeline, oldest first. If a manual action overwrote a state of the inbox row, its
+ * Builds the timeline without the recording, oldest first. If a manual action overwrote a state of the inbox row, its
  * audit row holds that state as `before`.
  */
 function buildTimeline(row: InboxRow | undefined, entries: readonly ActionOnEvent[]): c.Step[] {
@@ -184,14 +184,28 @@ function buildTimeline(row: InboxRow | undefined, entries: readonly ActionOnEven
   );
   const present = row && !wasErasedWhilePending ? toPublishingSteps(row) : [];
   // "~" sorts after every time, so a step without a time comes last.
-  const later = [...past, ...present].toSorted((a, b) => ((a.at ?? "~") < (b.at ?? "~") ? -1 : 1));
-  if (row === undefined) return later;
+  return [...past, ...present].toSorted((a, b) => ((a.at ?? "~") < (b.at ?? "~") ? -1 : 1));
+}
+
+function toRecordingSteps(row: InboxRow): c.Step[] {
   const { envelope, receive_count, received_at: at } = row.source;
   return [
     ...(envelope ? [{ kind: "received" as const, at, envelope, receive_count }] : []),
     { kind: "recorded", at: row.recorded_at },
-    ...later,
   ];
+}
+
+/**
+ * Only an action on a dead letter can come before the recording, such as the redrive that has
+ * caused it. All other steps follow it, even if the clocks of two functions disagree.
+ */
+function insertRecording(recording: readonly c.Step[], steps: readonly c.Step[]): c.Step[] {
+  const recordedAt = recording.at(-1)?.at ?? "";
+  const isEarlier = (step: c.Step) =>
+    step.kind === "action" &&
+    step.action.startsWith("dead_letters.") &&
+    (step.at ?? "~") <= recordedAt;
+  return [...steps.filter(isEarlier), ...recording, ...steps.filter((step) => !isEarlier(step))];
 }
 
 /** The steps for a row's publishing state. */
