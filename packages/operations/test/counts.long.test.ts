@@ -86,6 +86,8 @@ test("each event is in one count, and each count equals its list", async () => {
     await record(states);
     const counts = await readCounts();
     expect(counts).toMatchObject({ exact: true, recorded: states.length });
+    const { on_time, stale, parked } = counts;
+    expect((await world.get("/event-summary")).inbox.unsent).toEqual({ on_time, stale, parked });
     for (const state of STATES) {
       const ids = states.flatMap((one, index) => (one === state ? `${state}-${index}` : []));
       expect(await listed(`state=${state}`)).toEqual(ids.toSorted());
@@ -198,9 +200,14 @@ test("the sweeper's list has what it recovered in the last hour, also if that wa
 test.each([
   { action: "event.republish", force: true },
   { action: "subscriber.replay", subscriber: "Mailer" },
-])("$action refuses a condition on sending, and does not ignore it", async (job) => {
+])("$action refuses a condition on sending or expiry, and does not ignore it", async (job) => {
   const at = isoTime(world.clock());
-  for (const condition of [{ sent_by: "sweeper" }, { sent_from: at }, { sent_to: at }]) {
+  for (const condition of [
+    { sent_by: "sweeper" },
+    { sent_from: at },
+    { sent_to: at },
+    { expires_within: "day" },
+  ]) {
     const body = { ...job, events: { state: "sent", ...condition }, reason: "Lost" };
     for (const route of ["POST /jobs", "POST /job-preview"]) {
       expect((await world.ask(route, { body })).body.code, route).toBe("invalid_request");

@@ -18,42 +18,9 @@ import { expect, test } from "vitest";
 const world = useWorld(startApiWorld);
 
 const HOUR = 3_600_000;
-const DAY = 24 * HOUR;
 const sentAgo = (id: string, milliseconds: number) =>
   buildSentRow(id, "C-42", world.clock() - milliseconds);
 const put = (rows: Record<string, unknown>[]) => putRows(world.direct, "ProcessedEvents", rows);
-
-test("only rows whose TTL is within a day count as expiring", async () => {
-  const { ttl } = sentAgo("now", 0);
-  await put([
-    sentAgo("soon", 30 * DAY - HOUR),
-    sentAgo("tonight", 29 * DAY + HOUR),
-    sentAgo("later", 29 * DAY - HOUR),
-    sentAgo("expired", 30 * DAY + HOUR),
-    { ...sentAgo("sent late", 29.5 * DAY), recorded_at: sentAgo("", 33 * DAY).recorded_at },
-    { ...sentAgo("kept", 29.5 * DAY), keep: true, ttl: undefined },
-    { ...sentAgo("pending", 29.5 * DAY), status: "pending", ttl: undefined },
-    { ...sentAgo("sent again", 29.5 * DAY), ttl },
-  ]);
-  expect(await world.get("/event-expiry", "viewer")).toEqual({
-    retention_days: 30,
-    next_day: { count: 3, capped: false },
-    exact: true,
-  });
-});
-
-test("many expiring rows are estimated from the whole day", async () => {
-  // The oldest third is an import that is kept forever.
-  const rows = Array.from({ length: 1_500 }, (_, index) => ({
-    ...sentAgo(`order-${index}`, 30 * DAY - HOUR - index * 50_000),
-    ...(index < 500 && { keep: true, ttl: undefined }),
-  }));
-  await put(rows);
-  const { next_day, exact } = await world.get("/event-expiry");
-  expect(exact).toBe(false);
-  expect(next_day.count).toBeGreaterThan(750);
-  expect(next_day.count).toBeLessThan(1_250);
-});
 
 test("the summary has a day of sent notifications, and an hour of the sweeper's runs", async () => {
   const now = world.clock();

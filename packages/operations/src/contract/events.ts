@@ -60,6 +60,9 @@ export const EventFilter = z.object({
 });
 export type EventFilter = z.infer<typeof EventFilter>;
 
+const ExpiresWithin = z.enum(["hour", "day", "week"]);
+export type ExpiresWithin = z.infer<typeof ExpiresWithin>;
+
 /**
  * Adds conditions that only lists and counts accept. Jobs refuse them: after a rollback of Todoke,
  * an older worker would ignore them and send every event.
@@ -70,7 +73,15 @@ export const EventListFilter = EventFilter.extend({
     "Last sent at or after this time. No index has that time, so add `from` to read fewer rows.",
   ),
   sent_to: Time.optional().describe("Last sent at or before this time."),
-});
+  expires_within: ExpiresWithin.optional().describe(
+    "The inbox row expires within this time from now. The list then has the oldest event first. " +
+      "It can miss an event that was last sent more than a day after it was recorded, or under another `retentionDays`.",
+  ),
+}).refine(
+  ({ expires_within, state = "sent" }) =>
+    expires_within === undefined || state === "sent" || state === "no_notification",
+  { path: ["expires_within"], message: "cannot be used with an unsent state, which never expires" },
+);
 export type EventListFilter = z.infer<typeof EventListFilter>;
 
 export const EventQuery = EventListFilter.extend({
@@ -85,7 +96,7 @@ export const EventPage = z
   .object({ items: z.array(Event), next_cursor: nextCursor })
   .openapi("EventPage", {
     description:
-      "Lists of pending or stopped events are sorted by due time. Other lists show the newest first.",
+      "Lists of pending or stopped events are sorted by due time. A list with `expires_within` shows the oldest first, and other lists the newest.",
   });
 export type EventPage = z.infer<typeof EventPage>;
 
@@ -103,7 +114,7 @@ export const EventCount = z
   .openapi("EventCount", {
     description:
       "One request counts up to 32,000 events. It reads up to 6,400 rows if no index can apply the filter: " +
-      "for an `event_type` or a condition on sending, and for `state=sent` once the app has recorded an event without a notification.",
+      "for an `event_type`, a condition on sending or `expires_within`, and for `state=sent` once the app has recorded an event without a notification.",
   });
 export type EventCount = z.infer<typeof EventCount>;
 
@@ -115,12 +126,16 @@ export const InboxCounts = z
         "Each count is the total of its list. From about 1,300 rows they are estimates, which can be five minutes old.",
       ),
     recorded: Count.describe("All inbox rows. It is capped at 80,000."),
+    unsent: z
+      .object({ on_time: Whole, stale: Whole, parked: Whole })
+      .optional()
+      .describe("Only if `exact`. With `sent` and `no_notification`, they add up to `recorded`."),
     sent: Count.optional(),
     no_notification: Count.optional(),
   })
   .openapi("InboxCounts", {
     description:
-      "The inbox rows that have not been deleted. `backlog` of the overview has the unsent ones. " +
+      "The inbox rows that have not been deleted. `backlog` of the overview has the unsent ones of a large inbox too. " +
       "A count is absent if the sample for an estimate has no such row.",
   });
 export type InboxCounts = z.infer<typeof InboxCounts>;
@@ -141,13 +156,16 @@ export const EventExpiry = z
   .object({
     retention_days: Whole.describe("An inbox row expires so many days after it was sent."),
     next_day: Count.describe("The inbox rows that expire within 24 hours."),
-    exact: z.boolean().optional().describe("`next_day` was counted row by row, not from a sample."),
+    exact: z
+      .boolean()
+      .optional()
+      .describe("`next_day` was counted row by row. Otherwise it is an estimate with two digits."),
   })
   .openapi("EventExpiry", {
     description:
       "No index has the TTL, so `next_day` examines the events that are old enough to expire. " +
-      "If those are more than 100, it examines only the day `retention_days` ago, and misses an event that was sent much later. " +
-      "Of more than 100 in that day it takes a sample. Either answer can be five minutes old. " +
+      "If those are more than 100, it examines only the events that `GET /events?expires_within=day` does, and the answer can be 5 to 25 minutes old. " +
+      "It is exact if up to 100 events expire, among up to 1,300 of that age. An estimate is at most the finished events of `GET /event-summary`. " +
       "It always misses an event that was sent under a shorter retention.",
   });
 export type EventExpiry = z.infer<typeof EventExpiry>;

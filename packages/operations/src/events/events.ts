@@ -7,7 +7,7 @@ import { parseForCopy } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { type IndexRange, queryIndex, toStartKey } from "@todoke/core/inbox/indexes";
+import { type IndexRange, type Period, queryIndex, toStartKey } from "@todoke/core/inbox/indexes";
 import { findReceipts, findRows, findStoredRow } from "@todoke/core/inbox/reads";
 import { allShards, type InboxRow, stoppedPartition } from "@todoke/core/inbox/row";
 import { mayLackNotifications } from "@todoke/core/telemetry/no-notification";
@@ -17,6 +17,7 @@ import type { OperationsContext } from "../base/context.ts";
 import { decodeCursor, encodeCursor, type PageRequest } from "../base/cursor.ts";
 import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
+import { computeExpiryWindow, expiresWithin } from "./expiry-window.ts";
 
 /** @param now epoch milliseconds */
 export function computeEventState(row: InboxRow, now: number): c.EventState {
@@ -103,18 +104,20 @@ export async function readKeys(
   now: number,
   context: OperationsContext,
 ) {
-  const range = toIndexRange(filter, shard, now);
-  // For `on_time`, the index is read from the due time "now". By the next page, "now" can be later
-  // than the cursor's time. DynamoDB refuses a start key outside the range, so the read then starts
-  // at the range's beginning.
-  const isCursorBeforeRange =
-    filter.state === "on_time" && after !== undefined && after[1] <= isoTime(now);
-  const start = isCursorBeforeRange ? undefined : after;
+  const range = toIndexRange(filter, shard, now, context);
+  const { isAscending } = chooseIndex(filter);
+  // The ranges of `on_time` and `expires_within` move with the clock, so by the next page the cursor
+  // can be outside. DynamoDB refuses such a start key.
+  const { from = "", to = "~" } = range.period;
+  const [isBelow, isAbove] = [after && after[1] < from, after && after[1] > to];
+  const isPastEnd = isAscending ? isAbove : isBelow;
+  if (isPastEnd) return { keys: [], ids: [], count: 0, rest: [] };
+  const start = isBelow || isAbove ? undefined : after;
   const { entries, count, last } = await queryIndex(toInboxClient(context), range, {
     startKey: start && toStartKey(range, { id: start[0], time: start[1] }),
     limit: options.Limit,
     isCount: options.Select === "COUNT",
-    isNewestFirst: !chooseIndex(filter).isAscending,
+    isNewestFirst: !isAscending,
   });
   const rest: ShardPosition[] = last ? [{ shard, after: [last.id, last.time] }] : [];
   const keys = entries.map(({ id, time }) => ({ shard, id, time }));
@@ -181,7 +184,7 @@ const STEP_KEYS = 2_000;
 const STEP_ROWS = 400;
 const FILTER_COLUMNS = [
   ...["event_id", "status", "no_notification"],
-  ...["event_type", "recorded_at", "due_at", "parked_at", "sent_at", "sent_by"],
+  ...["event_type", "recorded_at", "due_at", "parked_at", "sent_at", "sent_by", "ttl"],
 ];
 
 /**
@@ -256,11 +259,12 @@ function chooseIndex({
   sent_by,
   sent_from,
   sent_to,
+  expires_within,
 }: c.EventListFilter) {
-  const needsRows = [event_type, sent_by, sent_from, sent_to].some(isGiven);
+  const needsRows = [event_type, sent_by, sent_from, sent_to, expires_within].some(isGiven);
   if (state === undefined || state === "sent" || state === "no_notification") {
     const isExact = state === undefined && !needsRows;
-    return { index: "timeline", isAscending: false, isExact } as const;
+    return { index: "timeline", isAscending: isGiven(expires_within), isExact } as const;
   }
   const isExact = !needsRows && ![from, to].some(isGiven);
   return { index: "pending", isAscending: true, isExact } as const;
@@ -269,18 +273,40 @@ function chooseIndex({
 const isGiven = (condition: string | undefined): boolean => condition !== undefined;
 
 /** Where the index lists one shard of a list. */
-function toIndexRange(filter: c.EventListFilter, shard: string, now: number): IndexRange {
+function toIndexRange(
+  filter: c.EventListFilter,
+  shard: string,
+  now: number,
+  context: OperationsContext,
+): IndexRange & { readonly period: Period } {
   const { index } = chooseIndex(filter);
-  const { state, from, to, sent_to } = filter;
-  // An event is recorded before it is sent.
-  if (index === "timeline") return { index, partition: shard, period: { from, to: to ?? sent_to } };
+  const { state } = filter;
+  if (index === "timeline") {
+    return { index, partition: shard, period: toRecordedPeriod(filter, now, context) };
+  }
   if (state === "on_time") return { index, partition: shard, period: { from: isoTime(now + 1) } };
   const partition = state === "parked" ? stoppedPartition(shard) : shard;
   return { index, partition, period: state === "stale" ? { to: isoTime(now) } : {} };
 }
 
+/** The period in which the events of a filter were recorded. */
+function toRecordedPeriod(
+  { from, to, sent_to, expires_within }: c.EventListFilter,
+  now: number,
+  context: OperationsContext,
+): Period {
+  const window = expires_within && computeExpiryWindow(expires_within, now, context);
+  const starts = [from, window?.from];
+  // An event is recorded before it is sent.
+  const ends = [to ?? sent_to, window?.to];
+  return {
+    from: starts.filter(isGiven).toSorted().at(-1),
+    to: ends.filter(isGiven).toSorted().at(0),
+  };
+}
+
 export function matchesEventFilter(row: InboxRow, filter: c.EventListFilter, now: number): boolean {
-  const { state, event_type, from, to, sent_by, sent_from, sent_to } = filter;
+  const { state, event_type, from, to, sent_by, sent_from, sent_to, expires_within } = filter;
   const { recorded_at = "", sent_at } = row;
   return (
     (state === undefined || isSelectedBy(state, computeEventState(row, now))) &&
@@ -289,7 +315,8 @@ export function matchesEventFilter(row: InboxRow, filter: c.EventListFilter, now
     (to === undefined || recorded_at <= to) &&
     (sent_by === undefined || row.sent_by === sent_by) &&
     (sent_from === undefined || (sent_at !== undefined && sent_at >= sent_from)) &&
-    (sent_to === undefined || (sent_at !== undefined && sent_at <= sent_to))
+    (sent_to === undefined || (sent_at !== undefined && sent_at <= sent_to)) &&
+    (expires_within === undefined || expiresWithin(row, expires_within, now))
   );
 }
 

@@ -3,7 +3,6 @@
 // its last counts until its next batch.
 import { limits } from "@todoke/core/base/limits";
 import { readFewRecorded } from "@todoke/core/inbox/few-recorded";
-import { readFewUnsent } from "@todoke/core/inbox/few-unsent";
 import type { IndexEntry } from "@todoke/core/inbox/indexes";
 import { allShards } from "@todoke/core/inbox/row";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
@@ -12,8 +11,9 @@ import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
-import { readKeys, readRows } from "./events.ts";
-import { sampleEvenly } from "./sample.ts";
+import { readRows } from "./events.ts";
+import { roundEstimate, sampleEvenly } from "./sample.ts";
+import { MOST_KEYS, readShards, readUnsent } from "./shard-keys.ts";
 
 /** Up to this many events are counted exactly. */
 const FEW_EVENTS = 1_300;
@@ -22,10 +22,6 @@ const FEW_EVENTS = 1_300;
  * events, a shard almost never has more.
  */
 const FEW_KEYS_PER_SHARD = 100;
-/** The most keys that an estimate reads, all of one shard. They stand for 80,000 events. */
-const MOST_KEYS = 5_000;
-/** So many unsent events are read with one call. More take two queries for each shard. */
-const FEW_UNSENT = 200;
 const SAMPLE_ROWS = 100;
 /** An estimate is used this long per event, because a larger one reads more keys. */
 const MILLISECONDS_PER_EVENT = 30;
@@ -50,7 +46,9 @@ async function countFew(
   const keys = await readAllKeys(context);
   if (keys === "many") return undefined;
   const ids = keys.map(({ id }) => id);
-  const finished = await excludeUnsent(ids, allShards(), context);
+  const unsent = await readUnsent(allShards(), MOST_KEYS, context);
+  const unsentByState = Object.groupBy(unsent.values(), (state) => state);
+  const finished = ids.filter((id) => !unsent.has(id));
   // Only a row itself says whether it has a notification, and each row costs a read unit. So the
   // count is cached while the keys and the finished rows are the same. A row loses its notification
   // only if it is erased while unsent, and then there is one more finished row.
@@ -63,7 +61,13 @@ async function countFew(
     : 0;
   return {
     exact: true,
-    recorded: { count: ids.length, capped: false },
+    // An unsent event may have been recorded after the timeline was read.
+    recorded: { count: finished.length + unsent.size, capped: false },
+    unsent: {
+      on_time: unsentByState.on_time?.length ?? 0,
+      stale: unsentByState.stale?.length ?? 0,
+      parked: unsentByState.parked?.length ?? 0,
+    },
     sent: { count: finished.length - withoutNotification, capped: false },
     no_notification: { count: withoutNotification, capped: false },
   };
@@ -85,15 +89,15 @@ async function readAllKeys(context: OperationsContext): Promise<readonly IndexEn
 async function estimate(context: OperationsContext): Promise<c.InboxCounts> {
   const shards = allShards().slice(0, 1);
   const { ids, capped } = await readShards({}, shards, MOST_KEYS, context);
-  const finished = await excludeUnsent(ids, shards, context);
+  const unsent = await readUnsent(shards, MOST_KEYS, context);
+  const finished = ids.filter((id) => !unsent.has(id));
   const mayLackSome = await mayLackNotifications(context);
   const sample = mayLackSome ? sampleEvenly(finished, SAMPLE_ROWS) : [];
   const withoutNotificationInSample = await countWithoutNotification(sample, context);
   const withoutNotification =
     withoutNotificationInSample && (finished.length * withoutNotificationInSample) / sample.length;
-  // Further digits would suggest a precision that an estimate does not have.
   const scale = (inShard: number): c.Count => ({
-    count: Number((inShard * limits.shardCount).toPrecision(2)),
+    count: roundEstimate(inShard * limits.shardCount),
     capped,
   });
   // The other shards may have a few, so 0 would be a guess.
@@ -104,36 +108,6 @@ async function estimate(context: OperationsContext): Promise<c.InboxCounts> {
     sent: scaleIfSeen(finished.length - withoutNotification),
     no_notification: mayLackSome ? scaleIfSeen(withoutNotification) : { count: 0, capped: false },
   };
-}
-
-async function readShards(
-  filter: c.EventFilter,
-  shards: readonly string[],
-  Limit: number,
-  context: OperationsContext,
-) {
-  const pages = await Promise.all(
-    shards.map((shard) => readKeys(filter, { shard }, { Limit }, context.clock(), context)),
-  );
-  return {
-    keys: pages.flatMap((page) => page.keys),
-    ids: pages.flatMap((page) => page.ids),
-    capped: pages.some(({ rest }) => rest.length > 0),
-  };
-}
-
-/** @param shards those that the ids are in */
-async function excludeUnsent(
-  ids: readonly string[],
-  shards: readonly string[],
-  context: OperationsContext,
-): Promise<string[]> {
-  const few = await readFewUnsent(toInboxClient(context), FEW_UNSENT);
-  const read = async (state: "pending" | "parked") =>
-    few?.[state] ?? (await readShards({ state }, shards, MOST_KEYS, context)).keys;
-  const keys = await Promise.all([read("pending"), read("parked")]);
-  const unsent = new Set(keys.flat().map(({ id }) => id));
-  return ids.filter((id) => !unsent.has(id));
 }
 
 async function countWithoutNotification(
