@@ -370,6 +370,9 @@ importers:
       axe-core:
         specifier: 'catalog:'
         version: 4.14.1
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.11.0
       playwright-core:
         specifier: 'catalog:'
         version: 1.66.0

@@ -2,7 +2,10 @@ import { defineConfig } from "vitest/config";
 
 /** Unit tests. The browser tests are in `test`. */
 export default defineConfig({
+  // Solid's build for Node renders once, and is not reactive.
+  ssr: { resolve: { conditions: ["browser"] } },
   test: {
+    server: { deps: { inline: ["solid-js"] } },
     name: "dashboard",
     root: import.meta.dirname,
     include: ["src/**/*.test.ts"],

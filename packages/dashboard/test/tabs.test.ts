@@ -194,9 +194,49 @@ test("a small Pending is an estimate if it is the rest of a large, cached backlo
   const json = { ...known, backlog, counted_at: isoTime(ago(0)) };
   const page = await open("/system");
   await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
+  const inbox = { exact: false, recorded: pending };
+  await page.route("**/api/v1/event-summary", (route) => route.fulfill({ json: { inbox } }));
   await page.goto("/events");
   await says(tabs(page), "Overdue about 4,990");
   expect(await textOf(tabs(page))).toContain("Pending about 10 ");
+});
+
+test("Recorded is the sum of its parts, also while the overview is older than the summary", async () => {
+  const json = await act("GET", "/overview");
+  await put([dueRow("stuck", ago(1)), dueRow("waits", ago(-1)), buildSentRow("sent")]);
+  const page = await open("/system");
+  await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
+  await page.goto("/events");
+  await says(tabs(page), "Recorded 3 Pending 1 Overdue 1 Stopped 0 Sent 1");
+});
+
+test("the TTL figure leads to the events that expire, oldest first, and so does the export", async () => {
+  const sentAgo = (id: string, hours: number) => buildSentRow(id, "C-42", ago(hours));
+  const { notification, sent_at, sent_by, ...silent } = sentAgo("no-notification", 30 * 24 - 5);
+  await put([
+    sentAgo("in-a-week", 25 * 24),
+    sentAgo("tonight", 30 * 24 - 10),
+    { ...silent, no_notification: true },
+    sentAgo("soon", 30 * 24 - 0.5),
+    { ...sentAgo("kept", 30 * 24 - 2), keep: true, ttl: undefined },
+    { ...dueRow("stuck", ago(1)), recorded_at: isoTime(ago(30 * 24 - 3)) },
+  ]);
+  const page = await open("/");
+  const ttl = page.getByRole("region", { name: "TTL" });
+  await says(ttl, "Expire within 24 hours 3 ");
+  await ttl.getByRole("link").click();
+  const ids = page.locator("tbody .cell-event_id");
+  await says(ids, /^soon no-notification tonight$/);
+  await says(bar(page), "Filtered: 3 events");
+  expect((await exportCsv(page)).slice(1).map((line) => line.split(",")[0])).toEqual([
+    '"soon"',
+    '"no-notification"',
+    '"tonight"',
+  ]);
+  await bar(page).getByLabel("Expires").selectOption("Within an hour");
+  await says(ids, /^soon$/);
+  await bar(page).getByLabel("Expires").selectOption("Within 7 days");
+  await says(ids, /^soon no-notification tonight in-a-week$/);
 });
 
 test("a redriven dead letter that is retried is named under Retrying", async () => {

@@ -147,7 +147,7 @@ test("a republished row stays in the list and no longer says Stopped", async () 
   await row.getByRole("checkbox").check();
   await page.getByRole("button", { name: "Send again …" }).click();
   await confirm(page, "The topic was fixed", "Send again");
-  await says(row.locator(".cell-state"), /^Changed$/);
+  await says(row.locator(".cell-state"), /^Out of date$/);
 });
 
 describe("personal data", () => {

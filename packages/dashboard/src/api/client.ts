@@ -198,9 +198,15 @@ export function storeToken(token: string | null): void {
   }
 }
 
+/** @returns the first character that a header cannot hold, such as a curly quote */
+export const findUnsendableCharacter = (token: string): string | undefined =>
+  /[^\t -~\u00a0-\u00ff]/u.exec(token)?.[0];
+
 export function readToken(): string | null {
   try {
-    return tokenInMemory ?? sessionStorage.getItem(TOKEN);
+    const token = tokenInMemory ?? sessionStorage.getItem(TOKEN);
+    // An older version of this page may have stored one that no request can send.
+    return token && findUnsendableCharacter(token) ? null : token;
   } catch {
     return tokenInMemory;
   }

@@ -48,13 +48,19 @@ export function More(props: {
   more: boolean;
   busy?: boolean;
   onMore: () => void;
+  /** Rows are known that the list does not show, so it must not claim to be complete. */
+  lacksRows?: boolean;
   end?: string;
 }): JSX.Element {
   return (
     <p class="list-foot">
       <Show
         when={props.more}
-        fallback={<span class="quiet small">{props.end ?? t().common.end}</span>}
+        fallback={
+          <span class="quiet small">
+            {props.lacksRows ? t().events.lacksRows : (props.end ?? t().common.end)}
+          </span>
+        }
       >
         <Button busy={props.busy === true} onPress={() => props.onMore()}>
           {t().common.older}

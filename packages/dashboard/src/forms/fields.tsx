@@ -164,6 +164,7 @@ export function Segments<Value extends string>(props: Choice<Value>): JSX.Elemen
 export function Tick(props: {
   label: string;
   checked: boolean;
+  disabled?: boolean;
   onChange: (checked: boolean) => void;
 }): JSX.Element {
   return (
@@ -173,6 +174,7 @@ export function Tick(props: {
         type="checkbox"
         aria-label={props.label}
         checked={props.checked}
+        disabled={props.disabled}
         onChange={(event) => props.onChange(event.currentTarget.checked)}
       />
     </label>

@@ -1,4 +1,4 @@
-import { useLocation, useNavigate } from "@solidjs/router";
+import { useBeforeLeave, useLocation, useNavigate } from "@solidjs/router";
 import {
   createEffect,
   createSignal,
@@ -9,6 +9,7 @@ import {
   onMount,
   Show,
 } from "solid-js";
+import { noteNavigation } from "../api/cache.ts";
 import { refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { Icon } from "../components/icon.tsx";
@@ -33,6 +34,8 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
   const navigate = useNavigate();
   const [openDialog, setOpenDialog] = createSignal<"settings" | "shortcuts" | "more">();
   const close = () => setOpenDialog(undefined);
+  // For Back and Forward, the router gives the distance in the history instead of a path.
+  useBeforeLeave(({ to }) => noteNavigation(typeof to === "number" ? "history" : "link"));
   // A dialog belongs to the page that it was opened on.
   createEffect(on(() => route.pathname, close, { defer: true }));
   createEffect(

@@ -1,11 +1,11 @@
-import { createSignal, type JSX, Match, onMount, Show, Switch } from "solid-js";
-import { reach, type SignedOut, signedOut, storeToken } from "../api/client.ts";
+import { createEffect, createSignal, type JSX, Match, onMount, Show, Switch } from "solid-js";
+import { findUnsendableCharacter, reach, type SignedOut, storeToken } from "../api/client.ts";
 import { refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { Empty } from "../components/loaded.tsx";
 import { Dialog } from "../forms/dialog.tsx";
 import { TextField } from "../forms/fields.tsx";
-import { me } from "../state/session.ts";
+import { hasUserChanged, me, signInReason } from "../state/session.ts";
 import { clock, t } from "../text/text.ts";
 import { Logo } from "./frame.tsx";
 
@@ -13,16 +13,20 @@ import { Logo } from "./frame.tsx";
  * Wraps the app, and shows the sign-in form when the API needs a token.
  *
  * The pages are rendered at once, so that their requests run in parallel with `GET /me`. The first
- * sign-in fills the window. A later one is a dialog, so that typed input is kept. If the API cannot
+ * sign-in fills the window. A later one is a dialog, so that the same user keeps their typed input. If the API cannot
  * be reached (`reach.silent`) before `GET /me` has answered, an error fills the window.
  */
 export function Gate(props: { children: JSX.Element }): JSX.Element {
+  // Reloading drops all data that was loaded for the previous user.
+  createEffect(() => hasUserChanged() && location.reload());
+  // The browser can also restore a whole earlier page, from before a sign-out or an erasure.
+  addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
   return (
     <Switch
       fallback={
         <>
           {props.children}
-          <Show when={signedOut()}>
+          <Show when={signInReason()}>
             {(reason) => (
               <Dialog title={t().signIn.title} locked onClose={() => undefined}>
                 <p>{t().signIn.resume}</p>
@@ -33,7 +37,10 @@ export function Gate(props: { children: JSX.Element }): JSX.Element {
         </>
       }
     >
-      <Match when={me.data === undefined && signedOut()}>
+      <Match when={hasUserChanged()}>
+        <main class="standalone" />
+      </Match>
+      <Match when={me.data === undefined && signInReason()}>
         {(reason) => (
           <main class="standalone">
             <div class="stack panel">
@@ -72,8 +79,12 @@ function SignIn(props: { why: SignedOut }): JSX.Element {
   const [token, setToken] = createSignal("");
   let form!: HTMLFormElement;
   onMount(() => form.querySelector("input")?.focus());
+  const problem = () => {
+    const character = findUnsendableCharacter(token().trim());
+    return character && t().signIn.invalid(formatCharacter(character));
+  };
   function submit(): void {
-    if (token().trim() === "") return;
+    if (token().trim() === "" || problem()) return;
     storeToken(token().trim());
     refresh();
   }
@@ -95,9 +106,20 @@ function SignIn(props: { why: SignedOut }): JSX.Element {
         value={token()}
         onInput={setToken}
       />
+      <Show when={problem()}>
+        <p class="caution" role="alert">
+          {problem()}
+        </p>
+      </Show>
       <Button look="main" onPress={submit}>
         {t().signIn.title}
       </Button>
     </form>
   );
+}
+
+/** With its code, because the character may be invisible. */
+function formatCharacter(character: string): string {
+  const code = character.codePointAt(0)?.toString(16).toUpperCase().padStart(4, "0");
+  return `${character} (U+${code})`;
 }

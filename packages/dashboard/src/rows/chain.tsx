@@ -39,7 +39,7 @@ export function OpenLinkedDeadLetter(): JSX.Element {
   const { message } = useLocation().query;
   if (typeof message !== "string" || message === "") return undefined;
   const param = { message_id: encodeURIComponent(message) };
-  const deadLetter = createPolled(`linked dead letter ${message}`, (signal) =>
+  const deadLetter = createPolled(undefined, (signal) =>
     sendRequest(api["dead-letters"][":message_id"].$get({ param }, withAbortSignal(signal))),
   );
   return (

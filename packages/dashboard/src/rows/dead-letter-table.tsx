@@ -137,12 +137,13 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
           <Tick
             label={t().events.select(name())}
             checked={isSelected()}
+            disabled={isGone()}
             onChange={() => props.onSelect?.(id())}
           />
         </Show>
       </td>
       <td class="cell-state">
-        <Show when={!isGone()} fallback={<Pill tone="idle">{t().events.changed}</Pill>}>
+        <Show when={!isGone()} fallback={<Pill tone="idle">{t().events.outOfDate}</Pill>}>
           <Pill tone={tones[props.letter.status]}>
             {t().deadLetters.standings[props.letter.status]}
           </Pill>

@@ -55,13 +55,14 @@ export function EventRow(
             <Tick
               label={words().select(props.event.event_id)}
               checked={props.selected}
+              disabled={props.gone}
               onChange={() => select()()}
             />
           )}
         </Show>
       </td>
       <td class="cell-state">
-        <Show when={!props.gone} fallback={<Pill tone="idle">{words().changed}</Pill>}>
+        <Show when={!props.gone} fallback={<Pill tone="idle">{words().outOfDate}</Pill>}>
           <StatePill state={props.event.state} isMissed={hasDeliveryProblem()} />
         </Show>
       </td>

@@ -69,7 +69,7 @@ function Row(props: { event: RetryingEvent; gone: boolean }): JSX.Element {
     <tr classList={{ gone: props.gone }} data-row={props.event.id}>
       <td class="cell-check" />
       <td class="cell-state">
-        <Show when={!props.gone} fallback={<Pill tone="idle">{t().events.changed}</Pill>}>
+        <Show when={!props.gone} fallback={<Pill tone="idle">{t().events.outOfDate}</Pill>}>
           <Pill tone={isFailedRetry(props.event) ? "warn" : "calm"}>
             {isFailedRetry(props.event) ? words().failed : words().waiting}
           </Pill>

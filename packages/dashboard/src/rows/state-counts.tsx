@@ -27,6 +27,8 @@ const TONES: Readonly<Record<Tab, string>> = {
 /** The API takes only counts of at least this size from its cache, so smaller counts are exact. */
 const LARGE_COUNT = 100;
 
+const isUnsentTab = (tab: Tab): boolean => tab === "pending" || tab === "stale" || tab === "parked";
+
 const [listedTotal, setListedTotal] = createSignal<number>();
 
 /** For a list of inbox rows. When its total changes, the summary is read again. */
@@ -45,13 +47,25 @@ export function pollSummary(everySeconds: number): () => EventSummary | undefine
     (signal) => sendRequest(api["event-summary"].$get({}, withAbortSignal(signal))),
     everySeconds,
   );
-  // The overview is polled more often. An event that has left its backlog must appear under Sent.
-  const unsent = createMemo(() => {
-    const { pending, parked } = overview.data?.backlog ?? {};
-    return pending && parked && pending.count + parked.count;
-  });
   const recount = () => summary.data?.inbox?.exact && void summary.ask();
-  createEffect(on([unsent, listedTotal], recount, { defer: true }));
+  createEffect(on(listedTotal, recount, { defer: true }));
+  // The overview is polled more often, so it is the first to notice that the backlog has changed.
+  function isBacklogOutdated(): boolean {
+    const [backlog, unsent] = [overview.data?.backlog, summary.data?.inbox?.unsent];
+    if (backlog === undefined || unsent === undefined) return false;
+    return (
+      backlog.pending.count !== unsent.on_time + unsent.stale ||
+      backlog.stale.count !== unsent.stale ||
+      backlog.parked.count !== unsent.parked
+    );
+  }
+  createEffect(
+    on(
+      () => overview.at,
+      () => isBacklogOutdated() && recount(),
+      { defer: true },
+    ),
+  );
   return () => (summary.error ? undefined : summary.data);
 }
 
@@ -64,14 +78,18 @@ function toTabCounts(
   const toExactCount = (count: number | undefined) =>
     count === undefined ? undefined : { count, capped: false };
   const { pending, stale, parked } = overviewData?.backlog ?? {};
+  // A small inbox has all its counts in one response, so that they add up to Recorded.
+  const unsent = summary?.inbox?.unsent;
   return {
     retrying: overviewData?.retrying_by?.consumer,
     letters: toExactCount(overviewData?.dead_letters?.count),
     recorded: summary?.inbox?.recorded,
     // The API's `pending` includes the overdue events.
-    pending: pending && stale && { ...pending, count: Math.max(0, pending.count - stale.count) },
-    stale,
-    parked,
+    pending:
+      toExactCount(unsent?.on_time) ??
+      (pending && stale && { ...pending, count: Math.max(0, pending.count - stale.count) }),
+    stale: toExactCount(unsent?.stale) ?? stale,
+    parked: toExactCount(unsent?.parked) ?? parked,
     sent: summary?.inbox?.sent,
     no_notification: summary?.inbox?.no_notification,
     subscribersRetrying: overviewData?.retrying_by?.subscribers,
@@ -95,8 +113,9 @@ export function StateCounts(props: {
   const counts = createMemo(() => toTabCounts(props.overview, props.summary));
   const isEstimate = (tab: Tab, { count, capped }: Count) => {
     if (capped || tab === "letters" || tab === "undelivered") return false;
-    // The plain tabs get their counts from the summary, and the others from the overview.
+    // The summary has the counts of the plain tabs, and in a small inbox also the unsent ones.
     if (TONES[tab] === "plain") return !props.summary?.inbox?.exact;
+    if (isUnsentTab(tab) && props.summary?.inbox?.unsent) return false;
     // Pending is the difference of two counts. Those can be large estimates although the difference
     // is small.
     const counted = tab === "pending" && count > 0 ? props.overview?.backlog.pending.count : count;

@@ -1,6 +1,15 @@
-import type { Role } from "@todoke/operations/contract";
-import { createEffect, createMemo, createRoot, createSignal, on, onCleanup } from "solid-js";
-import { api, sendRequest, withAbortSignal } from "../api/client.ts";
+import type { Me, Role } from "@todoke/operations/contract";
+import {
+  createComputed,
+  createEffect,
+  createMemo,
+  createRoot,
+  createSignal,
+  on,
+  onCleanup,
+} from "solid-js";
+import { clearCache } from "../api/cache.ts";
+import { api, type SignedOut, sendRequest, signedOut, withAbortSignal } from "../api/client.ts";
 import { createPolled, POLL_SECONDS } from "../api/live.ts";
 import { t } from "../text/text.ts";
 
@@ -8,12 +17,31 @@ import { t } from "../text/text.ts";
 const BADGE_SECONDS = 30;
 const [followers, setFollowers] = createSignal(0);
 
+/**
+ * Why the user must sign in. After a sign-in it stays set until `GET /me` has answered, because the
+ * open page may belong to another user.
+ */
+const [signInReason, setSignInReason] = createSignal<SignedOut>();
+createRoot(() => createComputed(on(signedOut, (reason) => reason && setSignInReason(reason))));
+/** The name or the role is not the one with which this page has loaded its data. */
+const [hasUserChanged, setUserChanged] = createSignal(false);
+
+export { hasUserChanged, signInReason };
+
+async function fetchUser(signal: AbortSignal): Promise<Me> {
+  const user = await sendRequest(api.me.$get({}, withAbortSignal(signal)));
+  const { name, role } = me.data ?? user;
+  if (name !== user.name || role !== user.role) setUserChanged(true);
+  setSignInReason(signedOut());
+  return user;
+}
+
 // Every page needs the user and the overview. They are requested on load, in parallel with the
 // page's own requests.
 
 export const { me, overview } = createRoot(() => ({
   /** The user and the stage. */
-  me: createPolled("me", (signal) => sendRequest(api.me.$get({}, withAbortSignal(signal))), 60),
+  me: createPolled("me", fetchUser, 60),
   /** For the overview, the badges and the banners. */
   overview: createPolled(
     "overview",
@@ -22,6 +50,13 @@ export const { me, overview } = createRoot(() => ({
     () => (followers() > 0 ? POLL_SECONDS : BADGE_SECONDS),
   ),
 }));
+
+/** After an erasure. The overview can hold the erased value too, in the text of an error. */
+export function forgetResponses(): void {
+  clearCache();
+  overview.forget();
+  void overview.ask();
+}
 
 /**
  * Called by a page that shows the overview's figures. While that page is open, the overview is

@@ -1,7 +1,8 @@
 import type { AuditEntry } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
-import { computePollSeconds, createList } from "../../api/live.ts";
+import { createList } from "../../api/list.ts";
+import { computePollSeconds } from "../../api/live.ts";
 import { ExportButton } from "../../components/export.tsx";
 import { Empty, ListError, Skeleton } from "../../components/loaded.tsx";
 import { More } from "../../components/table.tsx";
@@ -13,13 +14,14 @@ import { JobLink, JobProgress } from "./jobs.tsx";
 
 /** The log of manual actions, with the progress of their jobs. */
 export function ActivityPage(): JSX.Element {
-  const { list, more, reload } = createList<AuditEntry>(
-    "activity",
-    (cursor, signal) =>
+  const { list, isLoading, more, reload } = createList<AuditEntry, "id">({
+    name: "activity",
+    idField: "id",
+    fetchPage: ({ cursor }, signal) =>
       sendRequest(api.activity.$get({ query: { cursor } }, withAbortSignal(signal))),
-    ({ id }) => id,
-    { prepends: true, everySeconds: computePollSeconds },
-  );
+    follows: true,
+    everySeconds: ({ total }) => computePollSeconds(total),
+  });
   return (
     <>
       <PageHead
@@ -60,7 +62,7 @@ export function ActivityPage(): JSX.Element {
           </ol>
           <More
             more={list.next !== undefined}
-            busy={list.loading}
+            busy={isLoading()}
             end={t().activity.whole}
             onMore={() => void more()}
           />

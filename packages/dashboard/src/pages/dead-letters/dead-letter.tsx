@@ -46,7 +46,7 @@ export function DeadLetterPage(): JSX.Element {
 function Details(props: { id: string }): JSX.Element {
   const { id } = props; // Constant: another value creates the component again.
   const words = () => t().deadLetters;
-  const polled = createPolled(`dead letter ${id}`, (signal) =>
+  const polled = createPolled(undefined, (signal) =>
     sendRequest(routes.$get(toRouteParams(id), withAbortSignal(signal))),
   );
   const kind = () => polled.data?.kind ?? "dead_letter";
@@ -215,7 +215,7 @@ function WithOriginal(props: { id: string; children: (body: string) => JSX.Eleme
   const { id } = props; // Constant: another value creates the component again.
   const load = (signal: AbortSignal) =>
     sendRequest(routes.original.$get(toRouteParams(id), withAbortSignal(signal)));
-  const original = createPolled(`original ${id}`, load, "once");
+  const original = createPolled(undefined, load, "once");
   return <Loaded of={original}>{(response) => props.children(response().body)}</Loaded>;
 }
 

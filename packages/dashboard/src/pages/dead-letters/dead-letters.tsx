@@ -2,17 +2,21 @@ import { Navigate, useLocation, useSearchParams } from "@solidjs/router";
 import type { DeadLetter, DeadLetterGroup, DeadLetterPage } from "@todoke/operations/contract";
 import { createEffect, createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, sendCountRequest, withAbortSignal } from "../../api/client.ts";
-import { computePollSeconds, createList, createPolled, createPollingHold } from "../../api/live.ts";
+import { createList } from "../../api/list.ts";
+import { computePollSeconds, createPolled } from "../../api/live.ts";
+import { isFirstPage } from "../../api/position.ts";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { Empty, Loaded, ProblemNote, Skeleton } from "../../components/loaded.tsx";
 import { Panel } from "../../components/panel.tsx";
 import { More } from "../../components/table.tsx";
 import { Select } from "../../forms/fields.tsx";
+import { ChangesButton } from "../../rows/changes-button.tsx";
 import { DeadLetterTable, describeReason } from "../../rows/dead-letter-table.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";
 import { parseListFilter } from "../../rows/list-filter.ts";
 import { NoMatch } from "../../rows/list-table.tsx";
+import { createSelection } from "../../rows/selection.ts";
 import { buildTabPath } from "../../rows/tabs.ts";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { overview, recountTabs } from "../../state/session.ts";
@@ -219,32 +223,31 @@ function Matches(props: {
   // it.
   recountTabs(() => groups.data?.count);
   const [firstPage, setFirstPage] = createSignal<DeadLetterPage & { read_at: string }>();
-  const newest = () => firstPage()?.items[0];
   /**
    * The polling interval of the list, or undefined for no polling. For closed dead letters, which
    * have no groups, the API counts the rows. With a condition, it also reads the rows that do not
    * match.
    */
-  const everySeconds = (total: number | undefined) => {
+  const everySeconds = ({ total }: { total: number | undefined }) => {
     if (!hasGroups) return isNarrowed(filter) ? undefined : computePollSeconds(total);
     if (hasPeriod) return secondsForPeriod(groups.data?.count);
     const readsOnePage = filter.group || !isNarrowed(filter);
     return computePollSeconds(readsOnePage ? 0 : groups.data?.count);
   };
-  const rows = createList<DeadLetter>(
-    JSON.stringify(filter),
-    async (cursor, signal) => {
-      const page = await fetchPage(filter, 50, cursor, signal);
-      if (cursor === undefined) setFirstPage(page);
+  const rows = createList<DeadLetter, "message_id">({
+    name: `dead letters ${JSON.stringify(filter)}`,
+    idField: "message_id",
+    async fetchPage(position, signal) {
+      const page = await fetchPage({ ...filter, ...position.period }, 50, position.cursor, signal);
+      if (isFirstPage(position)) setFirstPage(page);
       return page;
     },
-    ({ message_id }) => message_id,
-    { everySeconds },
-  );
+    timeOf: ({ sent_at }) => sent_at,
+    everySeconds,
+  });
   const { list } = rows;
-  const [selected, setSelected] = createSignal<ReadonlySet<string>>(new Set());
-  const clearSelection = () => void setSelected(new Set<string>());
-  createPollingHold("selecting", () => selected().size > 0);
+  const hasRows = () => list.items.length > 0 || list.next !== undefined;
+  const selection = createSelection(rows);
 
   const matchesFilter = (group: DeadLetterGroup) =>
     (filter.group ?? group.id) === group.id &&
@@ -259,21 +262,8 @@ function Matches(props: {
     hasAllGroups()
       ? matchingGroups().reduce((sum, { count }) => sum + count, 0)
       : (firstPage()?.total ?? list.total);
-  /**
-   * The shown rows that no longer match: by their time they belong on the first page, but its
-   * latest response lacks them.
-   */
-  const goneIds = createMemo(() => {
-    const { items = list.items, next_cursor } = firstPage() ?? {};
-    // If there is no further page, every time belongs on the first one.
-    const oldestOnFirstPage = (next_cursor && items.at(-1)?.sent_at) || "";
-    const current = new Set(items.map(({ message_id }) => message_id));
-    return list.items
-      .filter(({ message_id, sent_at }) => sent_at > oldestOnFirstPage && !current.has(message_id))
-      .map(({ message_id }) => message_id);
-  });
-  // `list.fresh` counts the newer rows that are not shown yet.
-  const isOutdated = () => goneIds().length > 0 || list.fresh > 0;
+  // The groups can know before the list that nothing is left. The rows are then hidden.
+  createEffect(() => total() === 0 && selection.clear());
   const countedAt = () => (hasAllGroups() ? groups.data : firstPage())?.read_at;
   createEffect(() => props.onTotal(total()));
   /**
@@ -334,12 +324,7 @@ function Matches(props: {
               flush
               title={t().deadLetters.list}
               actions={
-                <Show when={list.loaded && newest()}>
-                  <Show when={isOutdated()}>
-                    <Button look="quiet" icon="refresh" onPress={() => void rows.show()}>
-                      {t().deadLetters.outdated}
-                    </Button>
-                  </Show>
+                <Show when={hasRows()}>
                   <DeadLetterActions
                     kind={kind}
                     status={status}
@@ -350,21 +335,19 @@ function Matches(props: {
                 </Show>
               }
             >
-              <Show when={list.loaded && newest()} fallback={<Skeleton />}>
+              <Show when={hasRows()} fallback={<Skeleton />}>
+                <ChangesButton list={list} onShow={rows.show} />
                 <DeadLetterTable
                   letters={list.items}
                   groups={matchingGroups()}
-                  gone={goneIds()}
-                  selected={selected()}
-                  onSelect={
-                    status === "resolved"
-                      ? undefined
-                      : (id) => setSelected(selected().symmetricDifference(new Set([id])))
-                  }
+                  gone={list.gone}
+                  selected={selection.ids()}
+                  onSelect={status === "resolved" ? undefined : selection.toggle}
                 />
                 <More
                   more={list.next !== undefined}
-                  busy={list.loading}
+                  lacksRows={list.fresh.length > 0}
+                  busy={rows.isLoading()}
                   onMore={() => void rows.more()}
                 />
               </Show>
@@ -372,18 +355,18 @@ function Matches(props: {
           )}
         </Show>
       </div>
-      <Show when={selected().size > 0}>
+      <Show when={selection.ids().size > 0}>
         <fieldset class="line selection" aria-label={t().events.selection}>
-          <p>{t().events.selected(number(selected().size))}</p>
-          <Button look="quiet" onPress={clearSelection}>
+          <p>{t().events.selected(number(selection.ids().size))}</p>
+          <Button look="quiet" onPress={selection.clear}>
             {t().events.clearSelection}
           </Button>
           <DeadLetterActions
             kind={kind}
             status={status}
-            count={selected().size}
-            filter={{ message_ids: [...selected()] }}
-            onStarted={clearSelection}
+            count={selection.ids().size}
+            filter={{ message_ids: [...selection.ids()] }}
+            onStarted={selection.clear}
           />
         </fieldset>
       </Show>

@@ -3,6 +3,7 @@ import { createSignal, type JSX, Show } from "solid-js";
 import { api, sendRequest } from "../../api/client.ts";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Checkbox } from "../../forms/fields.tsx";
+import { forgetResponses } from "../../state/session.ts";
 import type { Toast } from "../../state/toasts.ts";
 import { number, t } from "../../text/text.ts";
 
@@ -29,16 +30,28 @@ export function EraseDialog(props: {
   const unfinishedCount = items.filter(({ force }) => force).length;
   const [consents, setConsents] = createSignal(false);
 
+  // A request that has failed may still have erased some items.
+  let mayHaveErased = false;
+  function noteErasure(): void {
+    mayHaveErased = true;
+    forgetResponses();
+  }
+  function close(): void {
+    props.onClose();
+    if (mayHaveErased) onErased();
+  }
+
   async function erase(reason: string): Promise<Toast> {
     let notErasedCount = 0;
     for (let start = 0; start < items.length; start += ITEMS_PER_REQUEST) {
       const json = { items: items.slice(start, start + ITEMS_PER_REQUEST), value, reason };
-      const response = await sendRequest(api.erase.$post({ json, header: {} }));
+      const response = await sendRequest(api.erase.$post({ json, header: {} })).finally(
+        noteErasure,
+      );
       notErasedCount += response.items.filter(({ outcome }) =>
         ["unfinished", "queued", "conflict"].includes(outcome),
       ).length;
     }
-    onErased();
     const doneText = words().done(number(items.length - notErasedCount));
     return notErasedCount === 0
       ? { tone: "good", text: doneText }
@@ -55,7 +68,7 @@ export function EraseDialog(props: {
       refusal={unfinishedCount > 0 && !consents() ? words().consentFirst : undefined}
       phrase={`erase ${items.length}`}
       act={erase}
-      onClose={props.onClose}
+      onClose={close}
     >
       <p>{words().warning}</p>
       <Show when={unfinishedCount > 0}>

@@ -10,7 +10,7 @@ function createList(...seconds: number[]) {
   async function pollAt(second: number, cursor?: string) {
     now = second;
     let read = 0;
-    const { items } = await reader.read(cursor, async ({ from = "" }) => {
+    const { items } = await reader.read(cursor ? { cursor } : {}, async ({ from = "" }) => {
       const all = [...rows]
         .toSorted(([a], [b]) => b - a)
         .map(([at, state]) => ({

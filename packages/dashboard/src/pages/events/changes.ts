@@ -1,9 +1,10 @@
 // A finished event seldom changes, and each row costs a read unit. So a poll asks only for the
 // events that are new or unfinished, and the whole page is read once a minute.
 import type { EventPage } from "@todoke/operations/contract";
+import { isFirstPage, type Position } from "../../api/position.ts";
 import { isFinal } from "./filter.ts";
 
-const WHOLE_PAGE_MILLISECONDS = 60_000;
+export const WHOLE_PAGE_SECONDS = 60;
 /** `recorded_at` is the start of an event's batch, which can take 30 seconds. */
 const OVERLAP_MILLISECONDS = 35_000;
 
@@ -12,6 +13,7 @@ type Page = EventPage & { readonly read_at: string };
 export type Load = (query: {
   cursor?: string | undefined;
   from?: string;
+  to?: string;
   include?: "undelivered" | undefined;
 }) => Promise<Page>;
 
@@ -20,7 +22,7 @@ export type Load = (query: {
  * event first.
  */
 export function createChangeReader(now: () => number = Date.now) {
-  let pages = new Map<string | undefined, { page: Page; wholeAt: number }>();
+  let pages = new Map<string, { page: Page; wholeAt: number }>();
   return {
     /**
      * Clears the cache, so that the next read of each page is whole. A read that is in progress
@@ -29,18 +31,21 @@ export function createChangeReader(now: () => number = Date.now) {
     forget(): void {
       pages = new Map();
     },
-    async read(cursor: string | undefined, load: Load): Promise<Page> {
-      const [cache, at] = [pages, now()];
-      const cached = cache.get(cursor);
-      if (cached && Math.abs(at - cached.wholeAt) < WHOLE_PAGE_MILLISECONDS) {
-        const page = await readChanges(cached.page, cursor, load);
+    async read(position: Position, load: Load): Promise<Page> {
+      const [cache, at, key] = [pages, now(), JSON.stringify(position)];
+      const cached = cache.get(key);
+      if (cached && Math.abs(at - cached.wholeAt) < WHOLE_PAGE_SECONDS * 1_000) {
+        const page = await readChanges(cached.page, position, load);
         if (page) {
-          cache.set(cursor, { ...cached, page });
+          cache.set(key, { ...cached, page });
           return page;
         }
       }
-      const page = await load({ cursor, include: "undelivered" });
-      cache.set(cursor, { page, wholeAt: at });
+      // The first page may now end among the recent events, so a slow batch can add to the others.
+      if (isFirstPage(position)) cache.clear();
+      const { cursor, period } = position;
+      const page = await load({ cursor, ...period, include: "undelivered" });
+      cache.set(key, { page, wholeAt: at });
       return page;
     },
   };
@@ -49,12 +54,12 @@ export function createChangeReader(now: () => number = Date.now) {
 /** @returns undefined if the whole page must be read */
 async function readChanges(
   previous: Page,
-  cursor: string | undefined,
+  position: Position,
   load: Load,
 ): Promise<Page | undefined> {
   const unfinished = previous.items.filter(({ state }) => !isFinal(state));
-  // No new event appears on a later page.
-  if (cursor !== undefined) return unfinished.length === 0 ? previous : undefined;
+  // While the first page is cached, no new event appears on a later one.
+  if (!isFirstPage(position)) return unfinished.length === 0 ? previous : undefined;
   const recent = new Date(Date.parse(previous.read_at) - OVERLAP_MILLISECONDS).toISOString();
   // Read again from the earliest of these times. The events before it are finished, and are kept.
   const [from = recent] = [

@@ -1,34 +1,34 @@
 // The table of events for one filter, with its selection and the actions on selected events.
-import type { EventFilter } from "@todoke/operations/contract";
+import type { Event, EventFilter } from "@todoke/operations/contract";
 import {
   createEffect,
   createMemo,
   createSignal,
   For,
   type JSX,
-  Match,
   on,
   onCleanup,
   onMount,
   Show,
-  Switch,
 } from "solid-js";
 import { now } from "../../api/client.ts";
-import { createPollingHold } from "../../api/live.ts";
 import { STEPS_WITHOUT_ASKING } from "../../api/steps.ts";
 import { Button } from "../../components/button.tsx";
 import { ListError, Skeleton } from "../../components/loaded.tsx";
+import { More } from "../../components/table.tsx";
 import { Tick } from "../../forms/fields.tsx";
+import { ChangesButton } from "../../rows/changes-button.tsx";
 import { EventRow, EventTable } from "../../rows/event-row.tsx";
+import { createSelection, type Selection } from "../../rows/selection.ts";
 import { createRowKeys, createShortcuts } from "../../state/keyboard.ts";
 import { hasRole } from "../../state/session.ts";
 import { countText, number, t } from "../../text/text.ts";
+import type { Selection as Target } from "../activity/preview.ts";
 import { RunAgainDialog } from "../activity/run-again.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
 import { createEventPages, type EventPagesOptions } from "./event-pages.ts";
 import { toJobFilter } from "./filter.ts";
 import { NoEvents } from "./no-events.tsx";
-import { createSelection, type Selection } from "./selection.ts";
 import type { Total } from "./total.ts";
 
 /** The last opened event. Its row gets the focus when the user returns. */
@@ -39,37 +39,38 @@ export function EventList(
   props: EventPagesOptions & { total: Total | undefined; onRecount: () => void },
 ): JSX.Element {
   let panel!: HTMLDivElement;
-  const { list, more, show, reload } = createEventPages(props, () => findFirstVisibleRow(panel));
-  const isReady = () => list.next !== undefined && !list.loading && !list.error;
+  const rows = createEventPages(props);
+  const { list } = rows;
+  const isReady = () => list.next !== undefined && !rows.isLoading() && !list.error;
   const showChanges = () => {
     props.onRecount();
     props.changes.forget();
-    void show();
+    return rows.show();
   };
 
-  const selection = createSelection(() => props.name);
+  const selection = createSelection(rows);
   const hasSelection = () => selection.ids().size > 0;
-  const areLoadedSelected = () =>
-    list.items.length > 0 && selection.ids().size === list.items.length;
-  createPollingHold("selecting", hasSelection);
   // "Select all that match" must name the number of events that it would act on.
-  const mayNeedTotal = createMemo(areLoadedSelected);
+  const mayNeedTotal = createMemo(selection.areAllLoaded);
   createEffect(on(mayNeedTotal, (isNeeded) => isNeeded && props.onRecount(), { defer: true }));
   const jobFilter = toJobFilter(props.filter);
+  const hasUnshownRows = () => list.next !== undefined || list.fresh.length > 0;
   const canSelectAll = () =>
-    jobFilter && areLoadedSelected() && list.next && !selection.isAllMatching();
+    jobFilter && selection.areAllLoaded() && hasUnshownRows() && !selection.isAllMatching();
+  /** Defined while the selection is the whole filter. Without its total, it is the shown rows. */
+  const matchingTotal = () => (selection.isAllMatching() ? props.total : undefined);
 
-  /** What the open dialog sends again: the event with this id, or the selection. */
-  const [republishing, setRepublishing] = createSignal<string | "selection">();
-  const [isRerunning, setRerunning] = createSignal(false);
-  const dialogProps = () => ({
-    events:
-      selection.isAllMatching() && jobFilter
-        ? withEndTime(jobFilter)
-        : { event_ids: [...selection.ids()] },
-    total: selection.isAllMatching() ? props.total : { count: selection.ids().size, capped: false },
-    onSent: () => selection.set([]),
-  });
+  /** Fixed when the dialog opens: an answer that arrives later does not change what it acts on. */
+  const [dialog, setDialog] = createSignal<{ readonly isRerun?: boolean } & Target>();
+  function describeSelection(): Target {
+    const total = matchingTotal();
+    if (total && jobFilter) return { events: withEndTime(jobFilter), total };
+    const event_ids = [...selection.ids()];
+    return { events: { event_ids }, total: { count: event_ids.length, capped: false } };
+  }
+
+  const canSendAgain = ({ event_id, state }: Event) =>
+    state !== "no_notification" && !list.gone.includes(event_id);
 
   createRowKeys();
   createShortcuts({
@@ -80,8 +81,8 @@ export function EventList(
       if (!hasRole("operator")) return;
       const row = document.activeElement?.closest<HTMLElement>("[data-row]");
       const event = list.items.find(({ event_id }) => event_id === row?.dataset.row);
-      if (hasSelection()) setRepublishing("selection");
-      else if (event && event.state !== "no_notification") setRepublishing(event.event_id);
+      if (hasSelection()) setDialog(describeSelection());
+      else if (event && canSendAgain(event)) setDialog({ event });
     },
   });
   onMount(() => focusOpenedRow(panel));
@@ -93,16 +94,15 @@ export function EventList(
           when={!list.loaded || list.items.length > 0 || list.next !== undefined}
           fallback={<NoEvents filter={props.filter} />}
         >
-          <ChangesButton newCount={list.fresh} goneCount={list.gone.length} onPress={showChanges} />
+          <ChangesButton list={list} onShow={showChanges} />
           <EventTable
             state={props.filter.state}
             selectAll={
               <Tick
                 label={t().events.selectLoaded}
-                checked={areLoadedSelected()}
-                onChange={(isOn) =>
-                  selection.set(isOn ? list.items.map(({ event_id }) => event_id) : [])
-                }
+                checked={selection.areAllLoaded()}
+                disabled={list.gone.length === list.items.length}
+                onChange={(isOn) => (isOn ? selection.selectAllLoaded() : selection.clear())}
               />
             }
           >
@@ -121,42 +121,37 @@ export function EventList(
               )}
             </For>
           </EventTable>
-          <ListError list={list} onRetry={reload} />
+          <ListError list={list} onRetry={rows.reload} />
           <Show when={list.loaded} fallback={<Skeleton lines={8} />}>
-            <Foot more={list.next !== undefined} ready={isReady()} onNear={() => void more()} />
+            <Foot
+              more={list.next !== undefined}
+              lacksRows={list.fresh.length > 0}
+              ready={isReady()}
+              onNear={() => void rows.more()}
+            />
           </Show>
         </Show>
       </div>
       <Show when={hasSelection()}>
         <SelectionBar
           selection={selection}
-          total={props.total}
-          canSelectAll={Boolean(canSelectAll())}
+          matchingTotal={matchingTotal()}
+          offeredTotal={canSelectAll() ? props.total : undefined}
           canRunAgain={hasRole("admin") && (props.filter.state ?? "sent") === "sent"}
-          onRunAgain={() => setRerunning(true)}
-          onSendAgain={() => setRepublishing("selection")}
+          onRunAgain={() => setDialog({ ...describeSelection(), isRerun: true })}
+          onSendAgain={() => setDialog(describeSelection())}
         />
       </Show>
-      <Switch>
-        <Match when={isRerunning()}>
-          <RunAgainDialog {...dialogProps()} onClose={() => setRerunning(false)} />
-        </Match>
-        <Match when={republishing() === "selection"}>
-          <SendAgainDialog {...dialogProps()} onClose={() => setRepublishing(undefined)} />
-        </Match>
-        <Match when={list.items.find(({ event_id }) => event_id === republishing())}>
-          {(event) => (
-            <SendAgainDialog event={event()} onClose={() => setRepublishing(undefined)} />
-          )}
-        </Match>
-      </Switch>
+      <Show keyed when={dialog()}>
+        {({ isRerun, ...target }) => {
+          const Dialog = isRerun ? RunAgainDialog : SendAgainDialog;
+          return (
+            <Dialog {...target} onSent={selection.clear} onClose={() => setDialog(undefined)} />
+          );
+        }}
+      </Show>
     </>
   );
-}
-
-function findFirstVisibleRow(panel: HTMLElement): number {
-  const rows = [...panel.querySelectorAll("tbody tr")];
-  return rows.findIndex((row) => row.getBoundingClientRect().bottom > 0);
 }
 
 function focusOpenedRow(panel: HTMLElement): void {
@@ -172,32 +167,12 @@ const withEndTime = (filter: EventFilter): EventFilter => ({
   to: filter.to ?? new Date(now()).toISOString(),
 });
 
-/** Counts the rows that polls have found or lost. The table adds or removes them after a press. */
-function ChangesButton(props: {
-  newCount: number;
-  goneCount: number;
-  onPress: () => void;
-}): JSX.Element {
-  return (
-    <div class="fresh" role="status">
-      <Show when={props.newCount > 0 || props.goneCount > 0}>
-        <Button icon="up" look="main" small onPress={props.onPress}>
-          {props.newCount > 0
-            ? t().events.fresh(
-                props.newCount >= 100 ? t().common.atLeast("100") : number(props.newCount),
-              )
-            : t().events.gone(number(props.goneCount))}
-        </Button>
-      </Show>
-    </div>
-  );
-}
-
 function SelectionBar(props: {
   selection: Selection;
-  /** Of all events that match the filter. */
-  total: Total | undefined;
-  canSelectAll: boolean;
+  /** How many events match the filter, if they are all selected. */
+  matchingTotal: Total | undefined;
+  /** How many events match the filter, if the user can select them all. */
+  offeredTotal: Total | undefined;
   canRunAgain: boolean;
   onRunAgain: () => void;
   onSendAgain: () => void;
@@ -205,18 +180,18 @@ function SelectionBar(props: {
   return (
     <fieldset class="line selection" aria-label={t().events.selection}>
       <p>
-        {props.selection.isAllMatching() && props.total
-          ? t().events.selectedAll(countText(props.total))
+        {props.matchingTotal
+          ? t().events.selectedAll(countText(props.matchingTotal))
           : t().events.selected(number(props.selection.ids().size))}
       </p>
-      <Show when={props.canSelectAll ? props.total : undefined}>
+      <Show when={props.offeredTotal}>
         {(total) => (
           <Button look="quiet" onPress={() => props.selection.selectAllMatching()}>
             {t().events.selectAll(countText(total()))}
           </Button>
         )}
       </Show>
-      <Button look="quiet" onPress={() => props.selection.set([])}>
+      <Button look="quiet" onPress={props.selection.clear}>
         {t().events.clearSelection}
       </Button>
       <Show when={props.canRunAgain}>
@@ -234,8 +209,13 @@ function SelectionBar(props: {
 const NEAR_PIXELS = 600;
 
 /** Loads the next page when the end of the list is near, or when the button is pressed. */
-function Foot(props: { more: boolean; ready: boolean; onNear: () => void }): JSX.Element {
-  let foot!: HTMLParagraphElement;
+function Foot(props: {
+  more: boolean;
+  lacksRows: boolean;
+  ready: boolean;
+  onNear: () => void;
+}): JSX.Element {
+  let foot!: HTMLDivElement;
   const loadIfNear = () => {
     const isNear = foot.getBoundingClientRect().top < innerHeight + NEAR_PIXELS;
     if (props.ready && isNear) props.onNear();
@@ -254,12 +234,8 @@ function Foot(props: { more: boolean; ready: boolean; onNear: () => void }): JSX
   addEventListener("scroll", loadIfNear, { passive: true });
   onCleanup(() => removeEventListener("scroll", loadIfNear));
   return (
-    <p ref={foot} class="list-foot">
-      <Show when={props.more} fallback={<span class="quiet small">{t().common.end}</span>}>
-        <Button busy={!props.ready} onPress={load}>
-          {t().common.older}
-        </Button>
-      </Show>
-    </p>
+    <div ref={foot}>
+      <More more={props.more} lacksRows={props.lacksRows} busy={!props.ready} onMore={load} />
+    </div>
   );
 }

@@ -2,9 +2,11 @@
 import type { Event, EventPage } from "@todoke/operations/contract";
 import { createEffect, createMemo, on } from "solid-js";
 import { api, sendCountRequest, withAbortSignal } from "../../api/client.ts";
-import { createList, POLL_SECONDS } from "../../api/live.ts";
+import { createList, type List, type ListState, PAGES_AT_FULL_RATE } from "../../api/list.ts";
+import { POLL_SECONDS } from "../../api/live.ts";
+import { isFirstPage, type Position } from "../../api/position.ts";
 import { overview } from "../../state/session.ts";
-import type { createChangeReader, Load } from "./changes.ts";
+import { type createChangeReader, type Load, WHOLE_PAGE_SECONDS } from "./changes.ts";
 import { type Filter, isFinal, isNarrowed, isUnsent, toEventQuery } from "./filter.ts";
 
 export interface EventPagesOptions {
@@ -16,7 +18,7 @@ export interface EventPagesOptions {
    * clears that cache.
    */
   readonly changes: ReturnType<typeof createChangeReader>;
-  readonly onListed: (firstPage: EventPage) => void;
+  readonly onListed: (firstPage: EventPage & { readonly read_at: string }) => void;
 }
 
 const SLOW_POLL_SECONDS = 30;
@@ -39,16 +41,21 @@ const chooseMarks = () => (countSubscriberRetries() > 0 ? "undelivered,retrying"
 const isPollExpensive = (filter: Filter): boolean =>
   isNarrowed(filter) || (filter.state !== undefined && isFinal(filter.state));
 
-/** @param findFirstVisibleRow returns the index of the first row on the screen */
-export function createEventPages(
-  options: EventPagesOptions,
-  findFirstVisibleRow: () => number,
-): ReturnType<typeof createList<Event>> {
+function choosePollSeconds(filter: Filter, { pages, fresh }: Readonly<ListState<Event>>): number {
+  if (isPollExpensive(filter)) return SLOW_POLL_SECONDS;
+  // Without a filter, each page is read whole once a minute, however rare the polls are. So only a
+  // longer pause than that keeps further pages from costing more.
+  if (!filter.state && pages > PAGES_AT_FULL_RATE) return WHOLE_PAGE_SECONDS;
+  // With a whole page of new events, a poll must read the shown rows separately.
+  return fresh.length >= 100 ? SLOW_POLL_SECONDS : POLL_SECONDS;
+}
+
+export function createEventPages(options: EventPagesOptions): List<Event> {
   options.changes.forget();
   const isUnfiltered = !options.filter.state && !isNarrowed(options.filter);
   const filterQuery = toEventQuery(options.filter);
 
-  async function loadPage(cursor: string | undefined, signal: AbortSignal) {
+  async function fetchPage(position: Position, signal: AbortSignal) {
     const load: Load = (pageQuery) => {
       // A caller only says whether it wants marks. `chooseMarks` decides which.
       const include = pageQuery.include && chooseMarks();
@@ -59,20 +66,19 @@ export function createEventPages(
     // Without a filter, a poll requests only the events that can have changed. The whole page is
     // still read once a minute.
     const page = await (isUnfiltered
-      ? options.changes.read(cursor, load)
-      : load({ cursor, include }));
-    if (cursor === undefined) options.onListed(page);
+      ? options.changes.read(position, load)
+      : load({ cursor: position.cursor, ...position.period, include }));
+    if (isFirstPage(position)) options.onListed(page);
     return page;
   }
 
-  const pages = createList<Event>(`events ${options.name}`, loadPage, ({ event_id }) => event_id, {
-    // Unsent events leave the list when they are sent.
-    drains: isUnsent(options.filter),
-    // `newCount` is the number of new events that the list does not show yet. With a whole page of
-    // them, a poll can change nothing on the first page.
-    everySeconds: (_, newCount) =>
-      isPollExpensive(options.filter) || newCount >= 100 ? SLOW_POLL_SECONDS : POLL_SECONDS,
-    seen: findFirstVisibleRow,
+  const isNewestFirst = !isUnsent(options.filter) && !options.filter.expires_within;
+  const pages = createList<Event, "event_id">({
+    name: options.name,
+    idField: "event_id",
+    fetchPage,
+    timeOf: isNewestFirst ? ({ recorded_at }) => recorded_at : undefined,
+    everySeconds: (list) => choosePollSeconds(options.filter, list),
   });
 
   // The overview can report retries after the list has arrived, whose next poll may be 30 seconds

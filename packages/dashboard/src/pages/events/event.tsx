@@ -46,7 +46,7 @@ export function EventPage(): JSX.Element {
 
 function OneEvent(props: { id: string }): JSX.Element {
   const param = { event_id: encodeURIComponent(props.id) };
-  const detail = createPolled(`event ${props.id}`, (signal) =>
+  const detail = createPolled(undefined, (signal) =>
     sendRequest(
       api.events[":event_id"].$get(
         { param, query: { include: "receipt" } },
@@ -54,7 +54,7 @@ function OneEvent(props: { id: string }): JSX.Element {
       ),
     ),
   );
-  const retrying = createPolled(`retries of ${props.id}`, (signal) =>
+  const retrying = createPolled(undefined, (signal) =>
     sendRequest(api.events[":event_id"].retrying.$get({ param }, withAbortSignal(signal))),
   );
   const retries = () => retrying.data?.items ?? [];
@@ -360,7 +360,7 @@ function OmittedRow(props: { row: BusinessRow; eventId: string; index: number })
   function Row(): JSX.Element {
     const param = { event_id: encodeURIComponent(props.eventId), index: props.index };
     const row = createPolled(
-      `row ${props.index} ${props.eventId}`,
+      undefined,
       (signal) =>
         sendRequest(
           api.events[":event_id"].rows[":index"].$get({ param }, withAbortSignal(signal)),

@@ -19,6 +19,7 @@ import { createChangeReader } from "./changes.ts";
 import { EventList } from "./event-list.tsx";
 import { countSubscriberRetries } from "./event-pages.ts";
 import {
+  expiryRanges,
   type Filter,
   isNarrowed,
   isUnsent,
@@ -35,6 +36,9 @@ const CURRENT_MILLISECONDS = 20_000;
 
 const describeSender = ({ sent_by }: Filter): string | undefined =>
   sent_by && t().event.steps.sent(t().common.sentBy[sent_by]);
+
+const describeExpiry = ({ expires_within }: Filter): string | undefined =>
+  expires_within && `${t().events.columns.ttl}: ${t().events.filters.expiry[expires_within]}`;
 
 /** The tabs of the events that have an inbox row. */
 export function RecordedTab(): JSX.Element {
@@ -61,7 +65,10 @@ function FilteredEvents(): JSX.Element {
   const change = (changes: Filter) =>
     navigate(toEventListPath({ ...filter(), ...changes }), { scroll: false });
   // Counting reads far more than the first page does, so it starts after that page has arrived.
-  const [listed, setListed] = createSignal<{ name: string; page: EventPage }>();
+  const [listed, setListed] = createSignal<{
+    name: string;
+    page: EventPage & { read_at: string };
+  }>();
   const firstPage = () => (listed()?.name === listPath() ? listed()?.page : undefined);
   const filterOfLongList = createMemo(() => (firstPage()?.next_cursor ? filter() : undefined));
   const total = createMemo(() => {
@@ -83,12 +90,12 @@ function FilteredEvents(): JSX.Element {
   const count = (): Total | undefined => {
     const page = firstPage();
     return page && !page.next_cursor
-      ? { count: page.items.length, capped: false }
+      ? { count: page.items.length, capped: false, read_at: page.read_at }
       : total()?.count();
   };
   /** The total of a long list is not polled. */
   const oldCountAt = () => {
-    const at = Date.parse(count()?.read_at ?? "");
+    const at = Date.parse(total()?.count()?.read_at ?? "");
     return now() - at > CURRENT_MILLISECONDS && moment(at);
   };
   // The counts on the tabs and in the summary are polled separately. These two calls have them read
@@ -103,7 +110,7 @@ function FilteredEvents(): JSX.Element {
         onChange={change}
         timeLabel={filter().sent_by ? words().filters.sentAt : words().columns.recorded_at}
         unfiltered={isNarrowed(filter()) ? buildTabPath(tab()) : undefined}
-        values={[describeSender(filter())]}
+        values={[describeSender(filter()), describeExpiry(filter())]}
         total={
           <>
             <Show when={count()}>
@@ -157,7 +164,21 @@ function FilteredEvents(): JSX.Element {
             onChange={(sender) => change({ sent_by: sender || undefined })}
           />
         </Show>
+        <Show when={!isUnsent(filter())}>
+          <Select
+            label={words().columns.ttl}
+            value={filter().expires_within ?? ""}
+            options={[
+              { value: "", label: words().filters.all },
+              ...expiryRanges.map((value) => ({ value, label: words().filters.expiry[value] })),
+            ]}
+            onChange={(range) => change({ expires_within: range || undefined })}
+          />
+        </Show>
       </ListBar>
+      <Show when={filter().expires_within}>
+        <p class="quiet small list-note">{words().expiryNote}</p>
+      </Show>
       <LostWorkNotes filter={filter()} />
       {/* Keyed: a job that has ended on one tab is not shown on the next. */}
       <Show keyed when={tab()}>

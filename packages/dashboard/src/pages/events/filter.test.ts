@@ -14,6 +14,8 @@ test.each([
   ["?state=stale&from=yesterday&page=2", { state: "stale" }],
   ["?state=lost", {}],
   ["?state=stale&sent_by=sweeper", { state: "stale" }],
+  ["?state=parked&expires_within=day", { state: "parked" }],
+  ["?expires_within=month", {}],
   ["?event_type=%20", {}],
   [`?event_type=${"x".repeat(201)}`, {}],
   ["?%", {}],
@@ -32,5 +34,11 @@ test("Pending leaves out overdue events, also in a job", () => {
 test("with a sender, times are those of sending, and no job takes the filter", () => {
   const filter = parseEventFilter(`?state=sent&sent_by=sweeper&from=${at}`);
   expect(toEventQuery(filter)).toEqual({ state: "sent", sent_by: "sweeper", sent_from: at });
+  expect(toJobFilter(filter)).toBeUndefined();
+});
+
+test("no job takes a filter by expiry", () => {
+  const filter = parseEventFilter("?expires_within=day&event_type=paid");
+  expect(toEventQuery(filter)).toEqual({ expires_within: "day", event_type: "paid" });
   expect(toJobFilter(filter)).toBeUndefined();
 });

@@ -1,14 +1,6 @@
 import { useLocation, useNavigate } from "@solidjs/router";
 import type { Found, Receipt } from "@todoke/operations/contract";
-import {
-  createEffect,
-  createMemo,
-  createSignal,
-  createUniqueId,
-  For,
-  type JSX,
-  Show,
-} from "solid-js";
+import { createEffect, createMemo, createSignal, For, type JSX, Show } from "solid-js";
 import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { createSteps } from "../../api/steps.ts";
@@ -68,8 +60,7 @@ export function SearchPage(): JSX.Element {
 function LookUp(props: { text: string; opensExact: boolean }): JSX.Element {
   const navigate = useNavigate();
   const lookup = createPolled(
-    // A unique name, so that the result of an earlier search is never shown.
-    `search ${createUniqueId()}`,
+    undefined,
     (signal) =>
       sendRequest(api.search.$get({ query: { text: props.text } }, withAbortSignal(signal))),
     "once",

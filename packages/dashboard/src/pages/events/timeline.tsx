@@ -171,7 +171,7 @@ export function createDeliveries(detail: () => EventDetail | undefined) {
 
 function pollDeliveries(eventId: string) {
   const param = { event_id: encodeURIComponent(eventId) };
-  return createPolled(`deliveries ${eventId}`, (signal) =>
+  return createPolled(undefined, (signal) =>
     sendRequest(api.events[":event_id"].deliveries.$get({ param }, withAbortSignal(signal))),
   );
 }

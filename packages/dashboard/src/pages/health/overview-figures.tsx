@@ -1,5 +1,5 @@
 import type { EventSummary, Sweeper } from "@todoke/operations/contract";
-import { type JSX, Show } from "solid-js";
+import { createEffect, createMemo, type JSX, on, Show } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Loaded } from "../../components/loaded.tsx";
@@ -9,18 +9,22 @@ import { EventLink, Moment } from "../../components/values.tsx";
 import { countText, number, t } from "../../text/text.ts";
 
 const HOUR_MILLISECONDS = 3_600_000;
-const DAY_MILLISECONDS = 86_400_000;
 
 /** How long sent events are kept, and how many expire in the next day. */
-export function TtlPanel(): JSX.Element {
+export function TtlPanel(props: { summary: EventSummary | undefined }): JSX.Element {
   const words = () => t().overview.ttl;
   const expiry = createPolled(
     "expiry",
     (signal) => sendRequest(api["event-expiry"].$get({}, withAbortSignal(signal))),
     60,
   );
-  const toExpiringPath = (days: number) =>
-    `/events?to=${new Date(now() - (days - 1) * DAY_MILLISECONDS).toISOString()}`;
+  // The summary is polled more often, so it is the first to notice that rows were deleted.
+  const exceedsFinished = createMemo(() => {
+    const { exact, sent, no_notification } = props.summary?.inbox ?? {};
+    const finished = (sent?.count ?? 0) + (no_notification?.count ?? 0);
+    return exact && (expiry.data?.next_day.count ?? 0) > finished;
+  });
+  createEffect(on(exceedsFinished, (exceeds) => exceeds && void expiry.ask()));
   return (
     <Panel flush title={t().event.ttl.title}>
       <Loaded of={expiry}>
@@ -32,12 +36,9 @@ export function TtlPanel(): JSX.Element {
             <Figure
               name={words().expiring}
               note={words().receipts}
-              href={
-                figures().next_day.count > 0 ? toExpiringPath(figures().retention_days) : undefined
-              }
+              href={figures().next_day.count > 0 ? "/events?expires_within=day" : undefined}
             >
-              <small>{!figures().exact && figures().next_day.count > 0 && t().counts.about}</small>{" "}
-              {countText(figures().next_day)}
+              <small>{!figures().exact && t().counts.about}</small> {countText(figures().next_day)}
             </Figure>
           </dl>
         )}

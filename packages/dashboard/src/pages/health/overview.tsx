@@ -98,7 +98,7 @@ export function OverviewPage(): JSX.Element {
       <StateCounts overview={overview.data} summary={summary()} />
       <CountedAt at={overview.data?.counted_at} />
       <div class="charts">
-        <TtlPanel />
+        <TtlPanel summary={summary()} />
         <SweeperPanel
           sweeper={hasFailed() ? undefined : overview.data?.sweeper}
           summary={summary()}

@@ -1,7 +1,7 @@
 import type { Pause, Sweeper, SweepRun } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
-import { createList } from "../../api/live.ts";
+import { createList } from "../../api/list.ts";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { Icon } from "../../components/icon.tsx";
@@ -153,13 +153,13 @@ function mergeIdleRuns(runs: readonly SweepRun[]): readonly Row[] {
 
 function Runs(): JSX.Element {
   const words = () => t().sweeper.runs;
-  const { list, more, reload } = createList<SweepRun>(
-    "runs",
-    (cursor, signal) =>
+  const { list, isLoading, more, reload } = createList<SweepRun, "id">({
+    name: "runs",
+    idField: "id",
+    fetchPage: ({ cursor }, signal) =>
       sendRequest(api.sweeper.runs.$get({ query: { cursor } }, withAbortSignal(signal))),
-    ({ id }) => id,
-    { prepends: true },
-  );
+    follows: true,
+  });
   /** In an outage every run has the same error. Only the newest shows it. */
   const findNewestWithError = (error: string | undefined) =>
     list.items.find((run) => run.error === error);
@@ -205,7 +205,7 @@ function Runs(): JSX.Element {
             }
           </For>
         </Table>
-        <More more={list.next !== undefined} busy={list.loading} onMore={() => void more()} />
+        <More more={list.next !== undefined} busy={isLoading()} onMore={() => void more()} />
       </Show>
     </Panel>
   );

@@ -4,21 +4,22 @@ import type {
   RetryingEvent,
   RetryReason,
 } from "@todoke/operations/contract";
-import { createEffect, createMemo, createSignal, type JSX, Show } from "solid-js";
+import { createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
-import { computePollSeconds, createList } from "../../api/live.ts";
-import { Button } from "../../components/button.tsx";
+import { createList } from "../../api/list.ts";
+import { computePollSeconds } from "../../api/live.ts";
 import { CountedAt } from "../../components/counted-at.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { ListError, Skeleton } from "../../components/loaded.tsx";
 import { More } from "../../components/table.tsx";
 import { Select, TextField } from "../../forms/fields.tsx";
+import { ChangesButton } from "../../rows/changes-button.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";
 import { parseListFilter, toQueryString } from "../../rows/list-filter.ts";
 import { formatReaderName, RetryingTable } from "../../rows/retrying-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { followOverview, hasRole, me, overview } from "../../state/session.ts";
-import { countText, number, t } from "../../text/text.ts";
+import { countText, t } from "../../text/text.ts";
 import { Gaps, NoRetries } from "./gaps.tsx";
 
 // Object.keys() forgets the type of the keys.
@@ -221,34 +222,16 @@ function Matches(props: {
   onListed: (firstPage: Answer) => void;
 }): JSX.Element {
   const { filter } = props; // Constant: another value creates the component again.
-  const { list, more, show, reload } = createList<RetryingEvent>(
-    `retrying ${JSON.stringify(filter)}`,
-    async (cursor, signal) => {
+  const { list, isLoading, more, show, reload } = createList<RetryingEvent, "id">({
+    name: `retrying ${JSON.stringify(filter)}`,
+    idField: "id",
+    async fetchPage({ cursor }, signal) {
       const page = await fetchPage(filter, PAGE_ROWS, cursor, signal);
       if (cursor === undefined) props.onListed(page);
       return page;
     },
-    ({ id }) => id,
-    {
-      // Rows leave this list when they are resolved. `list.gone` has those that are still shown.
-      drains: true,
-      everySeconds: () =>
-        computePollSeconds((props.firstPage?.scanned ?? 0) / ROWS_PER_COUNTED_ROW),
-      seen: () => {
-        const rows = [...document.querySelectorAll("[data-row]")];
-        return rows.findIndex((row) => row.getBoundingClientRect().bottom > 0);
-      },
-    },
-  );
-  /**
-   * How many new events the list does not show yet. New events are at the end, so while the list
-   * has a next page, they arrive with that page.
-   */
-  const freshCount = () =>
-    list.next === undefined ? (list.total ?? 0) - list.items.length + list.gone.length : 0;
-  // `show` reloads the list. It usually waits for the user, so that no row moves before a click.
-  // But if all shown rows are gone, there is no row left to click.
-  createEffect(() => list.items.length > 0 && list.gone.length === list.items.length && show());
+    everySeconds: () => computePollSeconds((props.firstPage?.scanned ?? 0) / ROWS_PER_COUNTED_ROW),
+  });
   return (
     <div class="panel">
       <ListError list={list} onRetry={reload} />
@@ -263,19 +246,12 @@ function Matches(props: {
           </Show>
         }
       >
-        <div class="fresh" role="status">
-          <Show when={freshCount() > 0 || list.gone.length > 0}>
-            <Button icon="refresh" look="main" small onPress={() => void show()}>
-              {freshCount() > 0
-                ? t().events.fresh(number(freshCount()))
-                : t().events.gone(number(list.gone.length))}
-            </Button>
-          </Show>
-        </div>
+        <ChangesButton list={list} onShow={show} />
         <RetryingTable events={list.items} gone={list.gone} />
         <More
           more={list.next !== undefined}
-          busy={list.loading}
+          lacksRows={list.fresh.length > 0}
+          busy={isLoading()}
           onMore={() => void more()}
           end={t().retrying.legend}
         />

@@ -150,7 +150,9 @@ export const words = {
     expired: "Your token has expired.",
     label: "Token",
     hint: "Ask the administrator of this stage for one. It is kept until you close this tab.",
-    resume: "Your open page and your input are kept.",
+    invalid: (character: string) =>
+      `This text contains ${character}, which no token has. Copy the token again, without quotes.`,
+    resume: "If you sign in as the same user, your open page and your input are kept.",
   },
   silent: {
     title: "The API does not answer",

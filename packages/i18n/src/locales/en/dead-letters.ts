@@ -275,7 +275,6 @@ export const words = {
     since: (time: string, deploy?: string) =>
       `Since ${time}${deploy ? `, after the deploy at ${deploy}` : ""}`,
     latest: (time: string) => `Latest: ${time}`,
-    outdated: "List changed – reload",
     standings: {
       erased: "Erased",
       open: "Open",

@@ -153,7 +153,9 @@ export const words: typeof english = {
     expired: "トークンの有効期限が切れました。",
     label: "トークン",
     hint: "このステージの管理者が発行します。このタブを閉じるまで保持します。",
-    resume: "開いていた内容はそのまま残っています。",
+    invalid: (character) =>
+      `トークンには使われない文字 ${character} が含まれています。引用符を含めず、もう一度コピーしてください。`,
+    resume: "同じユーザーでサインインすると、開いていた内容はそのまま残ります。",
   },
   silent: {
     title: "API から応答がありません",

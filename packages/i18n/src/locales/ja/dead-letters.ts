@@ -247,7 +247,6 @@ export const words: typeof english = {
     outOf: (count, total) => `${total} 件中 ${count} 件`,
     since: (time, deploy) => `${time} から${deploy ? `（${deploy} のデプロイ後）` : ""}`,
     latest: (time) => `最新：${time}`,
-    outdated: "変更あり（再読み込み）",
     standings: {
       erased: "消去済み",
       open: "未解決",

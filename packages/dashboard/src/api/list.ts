@@ -1,0 +1,232 @@
+// A paged list that is polled. Its rows never move by themselves, so that a click cannot hit the
+// wrong row.
+//
+// Each poll reads the loaded pages from the top, and that answer is the only truth. A shown row
+// that it lacks is gone. A row of it that is not shown is new, and waits until `show` is called.
+import { batch, createSignal, onCleanup } from "solid-js";
+import { createStore, reconcile } from "solid-js/store";
+import { restoreOrCreate } from "./cache.ts";
+import { createPolling, onRefresh, POLL_SECONDS } from "./live.ts";
+import type { Position } from "./position.ts";
+
+export interface ListPage<Item> {
+  readonly items: readonly Item[];
+  readonly next_cursor?: string | undefined;
+  readonly total?: number | undefined;
+}
+
+export interface ListState<Item> {
+  /** The shown rows, each with its latest values. */
+  items: readonly Item[];
+  /** Ids of shown rows that the last poll lacks. */
+  gone: readonly string[];
+  /** Ids of rows of the last poll that are not shown. */
+  fresh: readonly string[];
+  /** The last poll has ended in new rows, so there may be more of them. */
+  isFreshCapped: boolean;
+  /** How many pages are loaded. */
+  pages: number;
+  /** The cursor of the page that follows the shown rows. */
+  next: string | undefined;
+  /** As the first page last reported it. */
+  total: number | undefined;
+  loaded: boolean;
+  error: unknown;
+}
+
+export interface ListOptions<Item, IdField> {
+  /** Lists of one name restore each other's rows. */
+  readonly name: string;
+  readonly idField: IdField;
+  readonly fetchPage: (position: Position, signal: AbortSignal) => Promise<ListPage<Item>>;
+  /**
+   * For a list with the newest row first: the time by which it is sorted. New rows push shown ones
+   * off the loaded pages. A poll then reads their period too, so that they stay current.
+   */
+  readonly timeOf?: ((item: Item) => string | undefined) | undefined;
+  /** For a log, which has no selection: each answer is shown at once. */
+  readonly follows?: boolean;
+  /** The pause between polls of up to two pages. Undefined: it polls only on `refresh`. */
+  readonly everySeconds?: (list: Readonly<ListState<Item>>) => number | undefined;
+}
+
+export interface List<Item> {
+  readonly name: string;
+  readonly list: Readonly<ListState<Item>>;
+  /** The ids of the shown rows that are not gone. */
+  currentIds(): string[];
+  /** Whether `more` or `show` waits for the API. */
+  isLoading(): boolean;
+  /** Polls now. */
+  reload(): Promise<void>;
+  /** Adds the next page. */
+  more(): Promise<void>;
+  /** Replaces all rows with the current first page. */
+  show(): Promise<void>;
+}
+
+/** Beyond so many pages, polls get rarer, so that a list reads no more rows in a minute. */
+export const PAGES_AT_FULL_RATE = 2;
+
+export function createList<Item extends Record<IdField, string>, IdField extends string>(
+  options: ListOptions<Item, IdField>,
+): List<Item> {
+  const { name, idField, timeOf, everySeconds = () => POLL_SECONDS } = options;
+  const idOf = (item: Item): string => item[idField];
+  const indexById = (items: readonly Item[]) => new Map(items.map((item) => [idOf(item), item]));
+  const [list, setList] = restoreOrCreate(`list ${name}`, () =>
+    createStore<ListState<Item>>({
+      items: [],
+      gone: [],
+      fresh: [],
+      isFreshCapped: false,
+      pages: 1,
+      next: undefined,
+      total: undefined,
+      loaded: false,
+      error: undefined,
+    }),
+  );
+  const currentItems = () => {
+    const gone = new Set(list.gone);
+    return list.items.filter((item) => !gone.has(idOf(item)));
+  };
+  const controller = new AbortController();
+  onCleanup(() => controller.abort());
+
+  /** Reads up to `count` pages, one after another. */
+  async function readPages(start: Position, count: number): Promise<ListPage<Item>[]> {
+    const pages: ListPage<Item>[] = [];
+    let position = start;
+    while (true) {
+      const page = await options.fetchPage(position, controller.signal);
+      // Another list may have restored the store meanwhile.
+      controller.signal.throwIfAborted();
+      pages.push(page);
+      if (pages.length >= count || page.next_cursor === undefined) return pages;
+      position = { ...start, cursor: page.next_cursor };
+    }
+  }
+
+  /** Reads the shown rows that are too old for an answer that has a further page. */
+  async function readPushedOut(answer: ReadonlyMap<string, Item>): Promise<ListPage<Item>[]> {
+    if (timeOf === undefined) return [];
+    const [oldestOfAnswer = "~"] = [...answer.values()].map(timeOf).toSorted();
+    const times = currentItems()
+      .filter((item) => !answer.has(idOf(item)))
+      .flatMap((item) => timeOf(item) ?? [])
+      .filter((time) => time <= oldestOfAnswer)
+      .toSorted();
+    const [from, to] = [times.at(0), times.at(-1)];
+    // One page more, because the period can have further rows of its first and last millisecond.
+    return from && to ? readPages({ period: { from, to } }, list.pages + 1) : [];
+  }
+
+  function update({ items, ...rest }: Partial<ListState<Item>> & { items: readonly Item[] }): void {
+    batch(() => {
+      // A row keeps its element, and so its focus.
+      setList("items", reconcile(items, { key: idField }));
+      setList({ ...rest, loaded: true, error: undefined });
+    });
+  }
+
+  function replaceRows(pages: readonly ListPage<Item>[]): void {
+    update({
+      items: [...indexById(itemsOf(pages)).values()],
+      gone: [],
+      fresh: [],
+      isFreshCapped: false,
+      pages: pages.length,
+      next: pages.at(-1)?.next_cursor,
+      total: pages[0]?.total,
+    });
+  }
+
+  const [pushedOutPages, setPushedOutPages] = createSignal(0);
+  /** A filter without matches can have loaded the whole table, which no poll may read again. */
+  const countPolledPages = () => (list.items.length === 0 ? 1 : list.pages);
+  let isRefreshed = false;
+  onRefresh(() => {
+    isRefreshed = true;
+  });
+
+  async function poll(): Promise<void> {
+    const count = isRefreshed ? list.pages : countPolledPages();
+    isRefreshed = false;
+    const pages = await readPages({}, count);
+    const answer = indexById(itemsOf(pages));
+    const next = pages.at(-1)?.next_cursor;
+    // The first page of a filter without matches says nothing about its other pages.
+    if (count < list.pages && answer.size === 0 && next) return setList({ error: undefined });
+
+    const pushedOut = next ? await readPushedOut(answer) : [];
+    setPushedOutPages(pushedOut.length);
+    const latest = new Map([...indexById(itemsOf(pushedOut)), ...answer]);
+    const shownIds = new Set(list.items.map(idOf));
+    const gone = [...shownIds].filter((id) => !latest.has(id));
+    // Other rows take the place only of rows that the user has already seen as gone.
+    const isSpent =
+      gone.length === shownIds.size && (answer.size === 0 || list.gone.length === shownIds.size);
+    if (isSpent || options.follows) return replaceRows(pages);
+
+    const fresh = [...answer.keys()].filter((id) => !shownIds.has(id));
+    update({
+      items: list.items.map((item) => latest.get(idOf(item)) ?? item),
+      gone,
+      fresh,
+      isFreshCapped: Boolean(next) && fresh.at(-1) === [...answer.keys()].at(-1),
+      pages: pages.length,
+      // With new rows, the answer does not end where the shown rows do.
+      next: fresh.length === 0 ? next : list.next,
+      total: pages[0]?.total,
+    });
+  }
+
+  async function addPage(): Promise<void> {
+    if (list.next === undefined) return;
+    const pages = await readPages({ cursor: list.next }, 1);
+    const added = indexById(itemsOf(pages));
+    update({
+      // A row that is already shown keeps its place.
+      items: [...new Map([...indexById(list.items), ...added]).values()],
+      gone: list.gone.filter((id) => !added.has(id)),
+      fresh: list.fresh.filter((id) => !added.has(id)),
+      pages: list.pages + 1,
+      next: pages[0]?.next_cursor,
+    });
+  }
+
+  /** Only one read runs at a time, so an older answer never overwrites a newer one. */
+  let lastRead = Promise.resolve();
+  function enqueue(read: () => Promise<void>): Promise<void> {
+    lastRead = lastRead.then(read).catch((error: unknown) => {
+      if (!controller.signal.aborted) setList({ error });
+    });
+    return lastRead;
+  }
+
+  const [waitingReads, setWaitingReads] = createSignal(0);
+  async function load(read: () => Promise<void>): Promise<void> {
+    setWaitingReads((count) => count + 1);
+    await enqueue(read);
+    setWaitingReads((count) => count - 1);
+  }
+  const isLoading = () => waitingReads() > 0;
+
+  return {
+    name,
+    list,
+    currentIds: () => currentItems().map(idOf),
+    isLoading,
+    reload: createPolling(() => enqueue(poll), {
+      everySeconds: () => everySeconds(list),
+      hasFailed: () => list.error !== undefined,
+      slowdown: () => Math.max(1, (countPolledPages() + pushedOutPages()) / PAGES_AT_FULL_RATE),
+    }),
+    more: async () => (isLoading() ? undefined : load(addPage)),
+    show: () => load(async () => replaceRows(await readPages({}, 1))),
+  };
+}
+
+const itemsOf = <Item>(pages: readonly ListPage<Item>[]): Item[] =>
+  pages.flatMap(({ items }) => items);

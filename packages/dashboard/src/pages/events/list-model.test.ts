@@ -1,0 +1,305 @@
+import type { Event } from "@todoke/operations/contract";
+import fc from "fast-check";
+import { createRoot } from "solid-js";
+import { describe, expect, test, vi } from "vitest";
+import { clearCache, noteNavigation } from "../../api/cache.ts";
+import { createList } from "../../api/list.ts";
+import { refresh } from "../../api/live.ts";
+import type { Position } from "../../api/position.ts";
+import { createSelection } from "../../rows/selection.ts";
+import { createChangeReader } from "./changes.ts";
+
+// Drives the real list, its selection and the cache of finished events against a model of the API.
+// Each request stays open until a step answers it, so the table can change at any point of a poll.
+
+vi.hoisted(() => {
+  // The browser globals that these modules use. A hidden page polls only when a step says so.
+  vi.stubGlobal("document", { hidden: true, addEventListener() {} });
+  vi.stubGlobal("addEventListener", () => {});
+});
+
+const PAGE = 4;
+const START = Date.parse("2026-05-20T03:00:00Z");
+const settle = () => new Promise(setImmediate);
+
+/** `attempts` counts the changes of a row. `rank` orders the rows that share a time. */
+type Row = Event & { recorded_at: string; due_at: string; rank: number };
+const isSent = ({ state }: Row) => state === "sent";
+const newestFirst = (row: Row) => 2 * START - Date.parse(row.recorded_at) + row.rank / 1_000;
+
+interface Kind {
+  matches(row: Row): boolean;
+  keyOf(row: Row): number;
+  readonly hasPeriods?: boolean;
+  readonly cachesFinished?: boolean;
+  readonly follows?: boolean;
+}
+
+const KINDS: Record<string, Kind> = {
+  "all events": { matches: () => true, keyOf: newestFirst, hasPeriods: true, cachesFinished: true },
+  "sent events": { matches: isSent, keyOf: newestFirst, hasPeriods: true },
+  "unsent events": {
+    matches: (row) => !isSent(row),
+    keyOf: (row) => Date.parse(row.due_at) - START + row.rank / 1_000,
+  },
+  "a log": { matches: () => true, keyOf: newestFirst, follows: true },
+};
+
+function createApi(kind: Kind) {
+  const clock = { now: START };
+  const rows = new Map<string, Row>();
+  /** When each row last changed or was deleted. */
+  const changedAt = new Map<string, number>();
+  const open: ((isRefused: boolean) => void)[] = [];
+  const time = (secondsAgo = 0) => new Date(clock.now - secondsAgo * 1_000).toISOString();
+  const listed = () =>
+    [...rows.values()].filter(kind.matches).toSorted((a, b) => kind.keyOf(a) - kind.keyOf(b));
+  return {
+    clock,
+    rows,
+    changedAt,
+    open,
+    listed,
+    insert(state: Row["state"], secondsAgo: number) {
+      const rank = changedAt.size;
+      const [event_id, at] = [`e${rank}`, time(secondsAgo)];
+      const row = { event_id, state, attempts: 0, keep: false, recorded_at: at, due_at: at, rank };
+      rows.set(event_id, row);
+      changedAt.set(event_id, clock.now);
+    },
+    change(index: number, state: Row["state"] | "deleted") {
+      const row = [...rows.values()][index % rows.size];
+      if (row === undefined) return;
+      const { event_id, attempts } = row;
+      if (state === "deleted") rows.delete(event_id);
+      else rows.set(event_id, { ...row, state, attempts: attempts + 1, due_at: time() });
+      changedAt.set(event_id, clock.now);
+    },
+    /** Reads the table at once, and answers later. */
+    load({
+      cursor,
+      from = "",
+      to = "~",
+    }: {
+      cursor?: string | undefined;
+      from?: string;
+      to?: string;
+    }) {
+      const rest = listed()
+        .filter((row) => cursor === undefined || kind.keyOf(row) > Number(cursor))
+        .filter(({ recorded_at }) => recorded_at >= from && recorded_at <= to);
+      const items = structuredClone(rest.slice(0, PAGE));
+      const last = rest.length > PAGE ? items.at(-1) : undefined;
+      const page = { items, next_cursor: last && String(kind.keyOf(last)), read_at: time() };
+      const { promise, resolve, reject } = Promise.withResolvers<typeof page>();
+      open.push((isRefused) => (isRefused ? reject(new Error("Throttled")) : resolve(page)));
+      return promise;
+    },
+  };
+}
+
+function openPage(kind: Kind, api: ReturnType<typeof createApi>, how: "history" | "link") {
+  noteNavigation(how);
+  const changes = createChangeReader(() => api.clock.now);
+  const fetchPage = (position: Position) =>
+    kind.cachesFinished
+      ? changes.read(position, api.load)
+      : api.load({ ...position, ...position.period });
+  return createRoot((close) => {
+    const rows = createList<Event, "event_id">({
+      name: "model",
+      idField: "event_id",
+      fetchPage,
+      timeOf: kind.hasPeriods ? ({ recorded_at }) => recorded_at : undefined,
+      follows: kind.follows ?? false,
+    });
+    const shownIds = () => rows.list.items.map(({ event_id }) => event_id);
+    return { ...rows, shownIds, selection: createSelection(rows), changes, close };
+  });
+}
+
+const index = fc.nat(30);
+const step = <Name extends string, Fields>(
+  weight: number,
+  name: Name,
+  fields: { [Key in keyof Fields]: fc.Arbitrary<Fields[Key]> },
+) => ({ weight, arbitrary: fc.record(fields).map((values) => ({ name, ...values })) });
+const unsentOrSent = fc.constantFrom("pending", "sent");
+const steps = fc.array(
+  fc.oneof(
+    // A batch is recorded under the time of its start, which can be 30 seconds ago.
+    step(4, "insert", { state: unsentOrSent, secondsAgo: fc.nat(30), count: fc.nat(6) }),
+    step(4, "change", { index, state: fc.constantFrom("pending", "sent", "deleted") }),
+    step(1, "change all", { state: fc.constantFrom("sent", "deleted") }),
+    step(2, "wait", { seconds: fc.constantFrom(5, 40, 61) }),
+    step(6, "answer", { index, isRefused: fc.nat(9).map((digit) => digit === 0) }),
+    step(4, "press", { button: fc.constantFrom("reload", "more", "more", "show", "refresh") }),
+    step(3, "tick", { index }),
+    step(2, "select", { what: fc.constantFrom("selectAllLoaded", "selectAllMatching", "clear") }),
+    step(1, "leave and return", { how: fc.constantFrom("history", "link") }),
+    step(4, "poll", {}),
+  ),
+  { maxLength: 60, size: "max" },
+);
+type Step = typeof steps extends fc.Arbitrary<(infer One)[]> ? One : never;
+
+async function play(kind: Kind, initialRows: number, played: readonly Step[]): Promise<void> {
+  clearCache();
+  const api = createApi(kind);
+  for (let age = 0; age < initialRows; age++) api.insert(age % 3 ? "sent" : "pending", 20 * age);
+  let page = openPage(kind, api, "link");
+  /** What the user has ticked, and has not seen leave the list since. */
+  let ticked: Set<string> | "all" = new Set();
+  /** After a press of the button, the rows may move. */
+  let waitingShows = 0;
+
+  const expectedSelection = () =>
+    page.currentIds().filter((id) => ticked === "all" || ticked.has(id));
+  function checkSelection(): void {
+    const expected = expectedSelection();
+    if (ticked !== "all" || expected.length === 0) ticked = new Set(expected);
+    expect(page.selection.ids(), "the selection").toEqual(new Set(expected));
+    expect(page.selection.isAllMatching()).toBe(ticked === "all");
+    for (const id of page.selection.ids()) {
+      expect([page.shownIds().includes(id), page.list.gone.includes(id)]).toEqual([true, false]);
+    }
+  }
+
+  async function answer(at: number, isRefused: boolean): Promise<void> {
+    const [shown, current, mayMove] = [page.shownIds(), page.currentIds(), waitingShows > 0];
+    api.open.splice(at % api.open.length, 1)[0]?.(isRefused);
+    await settle();
+    const after = page.shownIds();
+    expect(new Set(after).size, "no row is there twice").toBe(after.length);
+    if (!kind.follows && !mayMove && current.length > 0 && after.length > 0) {
+      expect(after.slice(0, shown.length), "no row moves").toEqual(shown);
+    }
+    checkSelection();
+  }
+  async function answerAll(): Promise<void> {
+    await settle();
+    while (api.open.length > 0) await answer(0, false);
+  }
+
+  function checkAgreement(): void {
+    const { list } = page;
+    const isYoung = (id: string) => api.clock.now - (api.changedAt.get(id) ?? 0) < 60_000;
+    /** The cache may keep a finished row for a minute, whatever has become of it. */
+    const mayBeOld = (row: Event) =>
+      kind.cachesFinished && row.state === "sent" && isYoung(row.event_id);
+    const listed = api.listed();
+    for (const row of list.items.filter(({ event_id }) => !list.gone.includes(event_id))) {
+      if (mayBeOld(row)) continue;
+      expect(listed, "a row that looks current is current").toContainEqual(row);
+    }
+    const known = [...page.currentIds(), ...list.fresh];
+    // Deleted rows that the cache still holds take up room on the pages.
+    const deleted = [...api.changedAt.keys()].filter((id) => !api.rows.has(id) && isYoung(id));
+    const room = list.pages * PAGE - (kind.cachesFinished ? deleted.length : 0);
+    const loaded = listed.slice(0, Math.max(0, room));
+    for (const { event_id } of loaded) {
+      expect(known, "a row of the loaded pages is shown or offered").toContain(event_id);
+    }
+    if (listed.some(({ event_id }) => !known.includes(event_id))) {
+      const offers = list.next !== undefined || list.fresh.length + list.gone.length > 0;
+      expect(offers, "a list that lacks a row offers something").toBe(true);
+    }
+    expect([page.isLoading(), list.error]).toEqual([false, undefined]);
+  }
+
+  async function run(next: Step): Promise<void> {
+    switch (next.name) {
+      case "insert":
+        for (let made = 0; made < next.count; made++) api.insert(next.state, next.secondsAgo);
+        return;
+      case "change":
+        return api.change(next.index, next.state);
+      case "change all":
+        for (let at = api.rows.size; at > 0; at--) api.change(at - 1, next.state);
+        return;
+      case "wait":
+        api.clock.now += next.seconds * 1_000;
+        return;
+      case "answer":
+        return answer(next.index, next.isRefused);
+      case "press":
+        if (next.button === "reload" || next.button === "more") return void page[next.button]();
+        page.changes.forget();
+        if (next.button === "refresh") return refresh();
+        waitingShows += 1;
+        return void page.show().then(() => waitingShows--);
+      case "tick": {
+        const id = page.shownIds()[next.index % page.list.items.length];
+        if (id === undefined) return;
+        ticked = new Set(expectedSelection()).symmetricDifference(new Set([id]));
+        return page.selection.toggle(id);
+      }
+      case "select":
+        if (page.currentIds().length === 0) return;
+        ticked = {
+          selectAllLoaded: new Set(page.currentIds()),
+          selectAllMatching: "all" as const,
+          clear: new Set<string>(),
+        }[next.what];
+        return page.selection[next.what]();
+      case "leave and return": {
+        const shown = page.shownIds();
+        // The requests of the closed page stay open, and cross those of the new one.
+        page.close();
+        page = openPage(kind, api, next.how);
+        expect(page.shownIds()).toEqual(next.how === "history" ? shown : []);
+        return;
+      }
+      case "poll":
+        await answerAll();
+        void page.reload();
+        await answerAll();
+        return checkAgreement();
+    }
+  }
+
+  try {
+    for (const next of [...played, { name: "poll" } as const]) {
+      await run(next);
+      await settle();
+      checkSelection();
+    }
+  } finally {
+    page.close();
+  }
+}
+
+test.each(Object.entries(KINDS))("%s: the list and its selection agree with the API", (_, kind) =>
+  fc.assert(
+    fc.asyncProperty(fc.nat(20), steps, (initialRows, played) => play(kind, initialRows, played)),
+    { seed: 1, numRuns: 300 },
+  ),
+);
+
+describe("rows that newer ones push off the loaded pages", () => {
+  test.each(["all events", "sent events"])("%s: stay current", async (name) => {
+    const kind = KINDS[name] ?? expect.unreachable();
+    const api = createApi(kind);
+    for (const secondsAgo of [100, 200, 300]) api.insert("sent", secondsAgo);
+    const page = openPage(kind, api, "link");
+    async function poll() {
+      api.clock.now += 60_000;
+      void page.reload();
+      for (await settle(); api.open.length > 0; await settle()) api.open.shift()?.(false);
+      const { items, gone, fresh, isFreshCapped } = page.list;
+      const rows = items.map(({ event_id, attempts }) => `${event_id} v${attempts}`);
+      return { rows, gone, fresh: fresh.length, isFreshCapped };
+    }
+    await poll();
+    for (let count = 0; count < 50; count++) api.insert("sent", 0);
+    api.change(0, "sent");
+    api.change(1, "deleted");
+    expect(await poll()).toEqual({
+      rows: ["e0 v1", "e1 v0", "e2 v0"],
+      gone: ["e1"],
+      fresh: PAGE,
+      isFreshCapped: true,
+    });
+    page.close();
+  });
+});
