@@ -97,6 +97,21 @@ test.each([
   expect(await readFigure()).toEqual({ count: 100, exact: true });
 });
 
+test("an event that was sent days late is counted beside hundreds of older ones", async () => {
+  await put([
+    ...many(500, (index) => kept(expiringIn(`kept-${index}`, -100 * DAY))),
+    sentLate(expiringIn("sent late", HOUR), 3 * DAY),
+  ]);
+  expect(await readFigure()).toEqual({ count: 1, exact: true });
+});
+
+test("a shard with more than its share does not lift the estimate", async () => {
+  const rows = many(8_000, (index) => expiringIn(`order-${index}`, HOUR));
+  const uneven = rows.filter(({ shard }, index) => shard === "00" || index < 1_600);
+  await put(uneven);
+  expect((await readFigure()).count).toBeLessThanOrEqual(uneven.length);
+});
+
 test.each([
   [807, 7, 810],
   [796, 0, 790],
@@ -113,14 +128,23 @@ test.each([
   expect(figure.count).toBeLessThanOrEqual((await world.get("/event-summary")).inbox.sent.count);
 });
 
-test.each([1_500, 7_500])("%i old rows are estimated from the whole day", async (count) => {
+test("many expiring rows are estimated from the whole day", async () => {
   // The oldest third is an import that is kept forever.
-  const rows = many(count, (index) => expiringIn(`order-${index}`, HOUR + index * 10_000));
-  await put(rows.map((row, index) => (index < count / 3 ? kept(row) : row)));
+  const rows = many(1_500, (index) => expiringIn(`order-${index}`, HOUR + index * 50_000));
+  await put(rows.map((row, index) => (index < 500 ? kept(row) : row)));
   const figure = await readFigure();
   expect(figure.exact).toBe(false);
-  expect(figure.count).toBeGreaterThan(0.55 * count);
-  expect(figure.count).toBeLessThan(0.78 * count);
+  expect(Math.abs(figure.count - 1_000)).toBeLessThan(50);
+});
+
+test("a summary that has seen only the newest events does not limit the figure", async () => {
+  const inFirstShard = (name: string, count: number, milliseconds: number) =>
+    many(count, (index) => ({ ...expiringIn(`${name}-${index}`, milliseconds), shard: "00" }));
+  await put([
+    ...inFirstShard("old", 450, HOUR),
+    ...inFirstShard("new", 5_001, 30 * DAY).map(stopped),
+  ]);
+  expect(await readFigure()).toEqual({ count: 450, exact: false });
 });
 
 test("a cached figure does not exceed the events that are left", async () => {

@@ -164,8 +164,9 @@ export const EventExpiry = z
   .openapi("EventExpiry", {
     description:
       "No index has the TTL, so `next_day` examines the events that are old enough to expire. " +
-      "If those are more than 100, it examines only the events that `GET /events?expires_within=day` does, and the answer can be 5 to 25 minutes old. " +
-      "It is exact if up to 100 events expire, among up to 1,300 of that age. An estimate is at most the finished events of `GET /event-summary`. " +
+      "It is exact if up to 100 of them expire, unless over 1,300 are finished. An estimate never exceeds the finished events. " +
+      "With more than 100 old events, the answer can be up to 25 minutes old. " +
+      "With more than about 1,200, it misses the same events as `GET /events?expires_within=day`. " +
       "It always misses an event that was sent under a shorter retention.",
   });
 export type EventExpiry = z.infer<typeof EventExpiry>;

@@ -1,7 +1,5 @@
 // Counts the inbox rows that expire in the next day. Only a row itself has its TTL, so this reads
 // the rows that are old enough to expire. If many of them do, it scales a sample up.
-import { limits } from "@todoke/core/base/limits";
-import type { Period } from "@todoke/core/inbox/indexes";
 import { allShards } from "@todoke/core/inbox/row";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
@@ -14,66 +12,66 @@ import { MOST_KEYS, readShards, readUnsent } from "./shard-keys.ts";
 
 /** Up to this many expiring events are counted exactly. */
 const FEW_EVENTS = 100;
-/** How many keys are first read of each shard. With up to 100 events, a shard almost never has more. */
-const FIRST_KEYS_PER_SHARD = 20;
-/** If the first shard has more keys than this in the window, it stands for all shards. */
-const FEW_KEYS_PER_SHARD = 400;
 /** Ends the search for a few expiring events among many that are kept forever. */
 const MOST_ROWS = 1_300;
+/** With up to 1,200 old events, a shard almost never has more keys. */
+const FEW_KEYS_PER_SHARD = 100;
+// A figure is cached for longer the more it has read, which is about one read unit a second.
 const SHORTEST_CACHE_MILLISECONDS = 300_000;
-/** A row costs half a read unit, so an open page pays at most 30 units a minute for them. */
 const CACHE_MILLISECONDS_PER_ROW = 1_000;
+const CACHE_MILLISECONDS_PER_KEY = 15;
 
 interface Counted extends c.Count {
   readonly exact: boolean;
-  /** 0 if counting was so cheap that each request can repeat it. */
-  readonly cacheMilliseconds: number;
+  /** Undefined if counting was so cheap that each request repeats it. */
+  readonly cacheMilliseconds?: number;
 }
 
 export async function readExpiry(cache: Cache, context: OperationsContext): Promise<c.EventExpiry> {
   const counted = await cache(
     "expiring",
     () => countExpiring(context),
-    ({ cacheMilliseconds }) => cacheMilliseconds,
+    ({ cacheMilliseconds = 0 }) => cacheMilliseconds,
   );
-  const isCurrent = counted.cacheMilliseconds === 0;
-  const { count, capped, exact } = isCurrent
-    ? counted
-    : limitToFinished(counted, await countInbox(cache, context));
+  const { count, capped, exact } = counted.cacheMilliseconds
+    ? limitToFinished(counted, await countInbox(cache, context))
+    : counted;
   return { retention_days: getRetentionDays(context), next_day: { count, capped }, exact };
 }
 
-/** Only finished events expire. An estimate can be too high, and a cached count can be outdated. */
+/**
+ * Only finished events expire, so the figure must not exceed those of the summary. Rows may have
+ * been deleted since it was cached, or the summary's estimate may be lower.
+ */
 function limitToFinished(counted: Counted, inbox: c.InboxCounts): Counted {
+  // A capped summary has seen only the newest events, and an estimate cannot correct an exact count.
+  if (inbox.recorded.capped || (counted.exact && !inbox.exact)) return counted;
   const finished = (inbox.sent?.count ?? 0) + (inbox.no_notification?.count ?? 0);
-  // An exact count is not corrected by an estimate.
-  if (counted.count <= finished || (counted.exact && !inbox.exact)) return counted;
-  const count = roundEstimateDown(finished);
-  return { ...counted, count, capped: inbox.recorded.capped, exact: false };
+  if (counted.count <= finished) return counted;
+  return { count: roundEstimateDown(finished), capped: false, exact: false };
 }
 
 async function countExpiring(context: OperationsContext): Promise<Counted> {
   const now = context.clock();
-  const window = computeExpiryWindow("day", now, context);
-  // An event from before the window also expires in the next day if it was sent days late. So all
-  // older rows are read if they are few. They can be many, because some types are kept forever.
-  const old = await readShards({ to: window.to }, allShards(), FIRST_KEYS_PER_SHARD, context);
-  if (!old.capped && old.ids.length <= FEW_EVENTS) {
-    const { expiring } = await examineRows(old.ids, now, context);
-    return { count: expiring, capped: false, exact: true, cacheMilliseconds: 0 };
+  const { ids, capped, isEveryOldEvent } = await readCandidates(now, context);
+  if (isEveryOldEvent && ids.length <= FEW_EVENTS) {
+    const { expiring } = await examineRows(ids, now, context);
+    return { count: expiring, capped: false, exact: true };
   }
-  const { ids, shards, capped } = await readWindow(window, context);
-  // After a long outage, most of the window can be stopped events, which have no TTL.
-  const unsent = await readUnsent(shards, FEW_KEYS_PER_SHARD, context);
+  // After a long outage, most of them can be stopped events, which have no TTL.
+  const unsent = await readUnsent(allShards(), context);
   const finished = ids.filter((id) => !unsent.has(id));
   const { expiring, examined } = await examineRows(finished, now, context);
-  const total = (finished.length * limits.shardCount) / shards.length;
-  const exact = shards.length === limits.shardCount && examined === finished.length;
+  const exact = !capped && examined === finished.length;
   return {
-    count: exact || expiring === 0 ? expiring : scaleSample(expiring / examined, total),
+    count: exact || expiring === 0 ? expiring : scaleSample(expiring / examined, finished.length),
     capped: capped && expiring > 0,
     exact,
-    cacheMilliseconds: Math.max(SHORTEST_CACHE_MILLISECONDS, examined * CACHE_MILLISECONDS_PER_ROW),
+    cacheMilliseconds: Math.max(
+      SHORTEST_CACHE_MILLISECONDS,
+      examined * CACHE_MILLISECONDS_PER_ROW,
+      Math.max(ids.length, unsent.size) * CACHE_MILLISECONDS_PER_KEY,
+    ),
   };
 }
 
@@ -83,16 +81,21 @@ function scaleSample(share: number, total: number): number {
   return estimate > total ? roundEstimateDown(total) : estimate;
 }
 
-/** Reads the ids of all shards. Ids are spread evenly, so with many events one shard is enough. */
-async function readWindow(window: Period, context: OperationsContext) {
-  const firstShard = allShards().slice(0, 1);
-  const first = await readShards(window, firstShard, MOST_KEYS, context);
-  if (first.ids.length > FEW_KEYS_PER_SHARD) return { ...first, shards: firstShard };
-  const others = await readShards(window, allShards().slice(1), MOST_KEYS, context);
+/**
+ * Reads the ids of the events that are old enough to expire. An event from before the window also
+ * expires if it was sent days late, so those are included if they are few. They can be many,
+ * because some types are kept forever.
+ */
+async function readCandidates(now: number, context: OperationsContext) {
+  const window = computeExpiryWindow("day", now, context);
+  const old = await readShards({ to: window.to }, allShards(), FEW_KEYS_PER_SHARD, context);
+  const { keys, capped } = old.capped
+    ? await readShards(window, allShards(), MOST_KEYS, context)
+    : old;
   // In the order of recording, so that a sample has its share of each hour. One import at the day's
   // start can have a type that is kept forever.
-  const keys = [...first.keys, ...others.keys].toSorted((a, b) => a.time.localeCompare(b.time));
-  return { ids: keys.map(({ id }) => id), capped: others.capped, shards: allShards() };
+  const ids = keys.toSorted((a, b) => (a.time < b.time ? -1 : 1)).map(({ id }) => id);
+  return { ids, capped, isEveryOldEvent: !old.capped };
 }
 
 /** Reads one sample after another, until it has found more than a few rows that expire. */

@@ -46,7 +46,7 @@ async function countFew(
   const keys = await readAllKeys(context);
   if (keys === "many") return undefined;
   const ids = keys.map(({ id }) => id);
-  const unsent = await readUnsent(allShards(), MOST_KEYS, context);
+  const unsent = await readUnsent(allShards(), context);
   const unsentByState = Object.groupBy(unsent.values(), (state) => state);
   const finished = ids.filter((id) => !unsent.has(id));
   // Only a row itself says whether it has a notification, and each row costs a read unit. So the
@@ -89,7 +89,7 @@ async function readAllKeys(context: OperationsContext): Promise<readonly IndexEn
 async function estimate(context: OperationsContext): Promise<c.InboxCounts> {
   const shards = allShards().slice(0, 1);
   const { ids, capped } = await readShards({}, shards, MOST_KEYS, context);
-  const unsent = await readUnsent(shards, MOST_KEYS, context);
+  const unsent = await readUnsent(shards, context);
   const finished = ids.filter((id) => !unsent.has(id));
   const mayLackSome = await mayLackNotifications(context);
   const sample = mayLackSome ? sampleEvenly(finished, SAMPLE_ROWS) : [];

@@ -6,7 +6,7 @@ import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { readKeys } from "./events.ts";
 
-/** The most keys that an estimate reads of one shard. They stand for 80,000 events. */
+/** The most keys that a count reads of one shard. With 16 shards, that is 80,000 events. */
 export const MOST_KEYS = 5_000;
 /** So many unsent events are read with one call. More take two queries for each shard. */
 const FEW_UNSENT = 200;
@@ -34,12 +34,11 @@ type UnsentState = keyof NonNullable<c.InboxCounts["unsent"]>;
 /** @returns the state of each unsent event by its id. Events of other shards can be among them. */
 export async function readUnsent(
   shards: readonly string[],
-  keysPerShard: number,
   context: OperationsContext,
 ): Promise<ReadonlyMap<string, UnsentState>> {
   const few = await readFewUnsent(toInboxClient(context), FEW_UNSENT);
   const read = async (state: "pending" | "parked") =>
-    few?.[state] ?? (await readShards({ state }, shards, keysPerShard, context)).keys;
+    few?.[state] ?? (await readShards({ state }, shards, MOST_KEYS, context)).keys;
   const [pending, parked] = await Promise.all([read("pending"), read("parked")]);
   const now = isoTime(context.clock());
   return new Map<string, UnsentState>([

@@ -49,14 +49,14 @@ export async function viewEvent(
     return {
       ...common,
       receipt,
-      timeline: insertRecording(recorded, buildTimeline(undefined, entries)),
+      timeline: insertRecording(recorded, buildOtherSteps(undefined, entries)),
     };
   }
   const row = readRow(current);
   return {
     ...common,
     event: toEvent(row, context.clock()),
-    timeline: insertRecording(toRecordingSteps(row), buildTimeline(row, entries)),
+    timeline: insertRecording(toRecordingSteps(row), buildOtherSteps(row, entries)),
     source: { message_id: row.source.message_id, trace_id: row.source.trace_id },
     // Saves the reads of business rows that a viewer would not get.
     payload: hasRole(caller, "operator") ? await readPayload(row, current, context) : undefined,
@@ -166,10 +166,10 @@ export function buildLogUrl(context: HealthContext, eventId?: string): string | 
 }
 
 /**
- * Builds the timeline without the recording, oldest first. If a manual action overwrote a state of the inbox row, its
+ * Builds all steps but the recording, oldest first. If a manual action overwrote a state of the inbox row, its
  * audit row holds that state as `before`.
  */
-function buildTimeline(row: InboxRow | undefined, entries: readonly ActionOnEvent[]): c.Step[] {
+function buildOtherSteps(row: InboxRow | undefined, entries: readonly ActionOnEvent[]): c.Step[] {
   // A job also has a row for an event that it skipped. That row has overwritten nothing.
   const applied = entries.filter(({ action, before }) => action !== "event.republish" || before);
   const past = applied.flatMap(
