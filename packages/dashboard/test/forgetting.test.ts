@@ -76,13 +76,14 @@ test("a page that the browser restores whole is loaded again", async () => {
 });
 
 test.each([
-  ["“todoke_abc”", "“ (U+201C)"],
-  ["ｔｏｄｏｋｅ", "ｔ (U+FF54)"],
-  ["todoke_\u200babc", "(U+200B)"],
-])("the token %s is refused with its cause, and is not stored", async (token, character) => {
+  ["curly quotes", "“todoke_abc”", "contains “ (U+201C)"],
+  ["full-width letters", "ｔｏｄｏｋｅ", "contains ｔ (U+FF54)"],
+  ["an invisible character", "todoke_\u200babc", "(U+200B), which no token has"],
+  ["20,000 characters", "x".repeat(20_000), "too long"],
+])("a token with %s is refused with its cause, and is not stored", async (_, token, cause) => {
   const { page, signIn, tokens } = await openWithTokens("/");
   await signIn(token);
-  await says(page.getByRole("alert"), `${character}, which no token has`);
+  await says(page.getByRole("alert"), cause);
   expect(await page.evaluate("sessionStorage.getItem('todoke.token')")).toBeNull();
   // An older page has stored such tokens.
   await page.evaluate(`sessionStorage.setItem("todoke.token", "${token}")`);

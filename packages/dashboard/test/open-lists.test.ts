@@ -151,6 +151,35 @@ test("a list that has grown does not claim to end, and offers to select all that
   });
 });
 
+test("a list that has not been polled for a minute says so", async () => {
+  await putStopped(["a", "b"]);
+  const page = await open("/events?state=parked");
+  await page.getByLabel("Select a", { exact: true }).check();
+  await act("POST", "/events/a/republish", { reason: "By a colleague" });
+  await page.clock.fastForward(70_000);
+  await says(offer(page), /^As of 12:\d\d\S* – update$/);
+  await offer(page).click();
+  await says(offer(page), "1 out of date");
+  expect(await selectionBar(page).count()).toBe(0);
+});
+
+test("far down in a list, a job does not hide the heading or the button", async () => {
+  await putStopped(many(60, (index) => `stopped-${index}`));
+  const page = await open("/events?state=parked");
+  await page.getByLabel("Select stopped-7", { exact: true }).check();
+  await page.getByRole("button", { name: "Send again …" }).click();
+  await confirm(page, "It is fixed", /^Send/);
+  await says(offer(page), "1 out of date");
+  await page.evaluate("scrollTo(0, 1500)");
+  const jobs =
+    (await page.getByRole("list", { name: "Jobs" }).boundingBox()) ?? expect.unreachable();
+  for (const part of [offer(page), page.locator("thead")]) {
+    await expect
+      .poll(async () => (await part.boundingBox())?.y)
+      .toBeGreaterThan(jobs.y + jobs.height - 1);
+  }
+});
+
 test("Back restores the rows and their selection, and a link does not", async () => {
   await putStopped(["a", "b"]);
   const page = await open("/events?state=parked");

@@ -198,15 +198,21 @@ export function storeToken(token: string | null): void {
   }
 }
 
-/** @returns the first character that a header cannot hold, such as a curly quote */
-export const findUnsendableCharacter = (token: string): string | undefined =>
-  /[^\t -~\u00a0-\u00ff]/u.exec(token)?.[0];
+/** Node refuses a request whose headers have more than 16 KB, without a problem that names the cause. */
+const MAX_TOKEN_LENGTH = 15_000;
+
+/** @returns why no request can hold this token, such as a curly quote. Undefined if one can. */
+export function findTokenFault(token: string): "too_long" | { character: string } | undefined {
+  if (token.length > MAX_TOKEN_LENGTH) return "too_long";
+  const character = /[^\t -~\u00a0-\u00ff]/u.exec(token)?.[0];
+  return character === undefined ? undefined : { character };
+}
 
 export function readToken(): string | null {
   try {
     const token = tokenInMemory ?? sessionStorage.getItem(TOKEN);
     // An older version of this page may have stored one that no request can send.
-    return token && findUnsendableCharacter(token) ? null : token;
+    return token && findTokenFault(token) ? null : token;
   } catch {
     return tokenInMemory;
   }

@@ -30,6 +30,8 @@ export interface ListState<Item> {
   next: string | undefined;
   /** As the first page last reported it. */
   total: number | undefined;
+  /** When a poll last answered, in epoch milliseconds by this browser's clock. */
+  polledAt: number;
   loaded: boolean;
   error: unknown;
 }
@@ -40,8 +42,8 @@ export interface ListOptions<Item, IdField> {
   readonly idField: IdField;
   readonly fetchPage: (position: Position, signal: AbortSignal) => Promise<ListPage<Item>>;
   /**
-   * For a list with the newest row first: the time by which it is sorted. New rows push shown ones
-   * off the loaded pages. A poll then reads their period too, so that they stay current.
+   * For a list with the newest row first: the time by which it is sorted. With it, a poll
+   * finds the shown rows again, however many new ones have pushed them off the loaded pages.
    */
   readonly timeOf?: ((item: Item) => string | undefined) | undefined;
   /** For a log, which has no selection: each answer is shown at once. */
@@ -73,6 +75,7 @@ export function createList<Item extends Record<IdField, string>, IdField extends
 ): List<Item> {
   const { name, idField, timeOf, everySeconds = () => POLL_SECONDS } = options;
   const idOf = (item: Item): string => item[idField];
+  const isNewer = (a: Item, b: Item) => (timeOf?.(a) ?? "") > (timeOf?.(b) ?? "");
   const indexById = (items: readonly Item[]) => new Map(items.map((item) => [idOf(item), item]));
   const [list, setList] = restoreOrCreate(`list ${name}`, () =>
     createStore<ListState<Item>>({
@@ -83,6 +86,7 @@ export function createList<Item extends Record<IdField, string>, IdField extends
       pages: 1,
       next: undefined,
       total: undefined,
+      polledAt: 0,
       loaded: false,
       error: undefined,
     }),
@@ -108,14 +112,20 @@ export function createList<Item extends Record<IdField, string>, IdField extends
     }
   }
 
-  /** Reads the shown rows that are too old for an answer that has a further page. */
-  async function readPushedOut(answer: ReadonlyMap<string, Item>): Promise<ListPage<Item>[]> {
-    if (timeOf === undefined) return [];
-    const [oldestOfAnswer = "~"] = [...answer.values()].map(timeOf).toSorted();
-    const times = currentItems()
-      .filter((item) => !answer.has(idOf(item)))
+  /**
+   * Looks for the shown rows that an answer lacks, because new rows may only have pushed them off
+   * the loaded pages.
+   *
+   * @param cursor of the page after the answer
+   */
+  async function readPushedOut(answer: ReadonlyMap<string, Item>, cursor: string) {
+    const missing = currentItems().filter((item) => !answer.has(idOf(item)));
+    if (timeOf === undefined) return missing.length > 0 ? readPages({ cursor }, 1) : [];
+    // A row that is newer than the answer's last one has left the list. A filter can leave the answer empty.
+    const lastOfAnswer = [...answer.values()].at(-1);
+    const times = missing
+      .filter((item) => !lastOfAnswer || !isNewer(item, lastOfAnswer))
       .flatMap((item) => timeOf(item) ?? [])
-      .filter((time) => time <= oldestOfAnswer)
       .toSorted();
     const [from, to] = [times.at(0), times.at(-1)];
     // One page more, because the period can have further rows of its first and last millisecond.
@@ -130,7 +140,10 @@ export function createList<Item extends Record<IdField, string>, IdField extends
     });
   }
 
+  const [pushedOutPages, setPushedOutPages] = createSignal(0);
+
   function replaceRows(pages: readonly ListPage<Item>[]): void {
+    setPushedOutPages(0);
     update({
       items: [...indexById(itemsOf(pages)).values()],
       gone: [],
@@ -139,58 +152,69 @@ export function createList<Item extends Record<IdField, string>, IdField extends
       pages: pages.length,
       next: pages.at(-1)?.next_cursor,
       total: pages[0]?.total,
+      polledAt: Date.now(),
     });
   }
 
-  const [pushedOutPages, setPushedOutPages] = createSignal(0);
   /** A filter without matches can have loaded the whole table, which no poll may read again. */
   const countPolledPages = () => (list.items.length === 0 ? 1 : list.pages);
-  let isRefreshed = false;
+  let readsAllPagesOnce = false;
   onRefresh(() => {
-    isRefreshed = true;
+    readsAllPagesOnce = true;
   });
 
   async function poll(): Promise<void> {
-    const count = isRefreshed ? list.pages : countPolledPages();
-    isRefreshed = false;
+    const count = readsAllPagesOnce ? list.pages : countPolledPages();
+    readsAllPagesOnce = false;
     const pages = await readPages({}, count);
     const answer = indexById(itemsOf(pages));
     const next = pages.at(-1)?.next_cursor;
     // The first page of a filter without matches says nothing about its other pages.
-    if (count < list.pages && answer.size === 0 && next) return setList({ error: undefined });
+    if (count < list.pages && answer.size === 0 && next) {
+      return update({ items: [], polledAt: Date.now() });
+    }
 
-    const pushedOut = next ? await readPushedOut(answer) : [];
+    const pushedOut = next ? await readPushedOut(answer, next) : [];
     setPushedOutPages(pushedOut.length);
     const latest = new Map([...indexById(itemsOf(pushedOut)), ...answer]);
     const shownIds = new Set(list.items.map(idOf));
     const gone = [...shownIds].filter((id) => !latest.has(id));
-    // Other rows take the place only of rows that the user has already seen as gone.
-    const isSpent =
-      gone.length === shownIds.size && (answer.size === 0 || list.gone.length === shownIds.size);
-    if (isSpent || options.follows) return replaceRows(pages);
+    // If all rows are gone, the answer replaces them. But the user must have seen them as gone
+    // before other rows take their place, or a click could hit the wrong one.
+    const areAllGone = gone.length === shownIds.size;
+    const cannotMislead = answer.size === 0 || list.gone.length === shownIds.size;
+    if ((areAllGone && cannotMislead) || options.follows) return replaceRows(pages);
 
-    const fresh = [...answer.keys()].filter((id) => !shownIds.has(id));
+    const unshown = [...answer.keys()].filter((id) => !shownIds.has(id));
+    // With a filter, rows that do not match can push the offered ones off the loaded pages.
+    const fresh = unshown.length === 0 && timeOf && next ? list.fresh : unshown;
     update({
       items: list.items.map((item) => latest.get(idOf(item)) ?? item),
       gone,
       fresh,
-      isFreshCapped: Boolean(next) && fresh.at(-1) === [...answer.keys()].at(-1),
+      isFreshCapped: Boolean(next) && fresh.includes([...answer.keys()].at(-1) ?? ""),
       pages: pages.length,
       // With new rows, the answer does not end where the shown rows do.
       next: fresh.length === 0 ? next : list.next,
       total: pages[0]?.total,
+      polledAt: Date.now(),
     });
   }
 
   async function addPage(): Promise<void> {
     if (list.next === undefined) return;
     const pages = await readPages({ cursor: list.next }, 1);
-    const added = indexById(itemsOf(pages));
+    // A row that belongs above the last shown one is offered, so that the order stays right.
+    const [shown, last] = [indexById(list.items), list.items.at(-1)];
+    const { above = [], rest = [] } = Object.groupBy(itemsOf(pages), (item) =>
+      last && !shown.has(idOf(item)) && isNewer(item, last) ? "above" : "rest",
+    );
+    const added = indexById(rest);
     update({
       // A row that is already shown keeps its place.
-      items: [...new Map([...indexById(list.items), ...added]).values()],
+      items: [...new Map([...shown, ...added]).values()],
       gone: list.gone.filter((id) => !added.has(id)),
-      fresh: list.fresh.filter((id) => !added.has(id)),
+      fresh: [...new Set([...list.fresh, ...above.map(idOf)])].filter((id) => !added.has(id)),
       pages: list.pages + 1,
       next: pages[0]?.next_cursor,
     });

@@ -1,5 +1,5 @@
 import { createEffect, createSignal, type JSX, Match, onMount, Show, Switch } from "solid-js";
-import { findUnsendableCharacter, reach, type SignedOut, storeToken } from "../api/client.ts";
+import { findTokenFault, reach, type SignedOut, storeToken } from "../api/client.ts";
 import { refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { Empty } from "../components/loaded.tsx";
@@ -80,8 +80,9 @@ function SignIn(props: { why: SignedOut }): JSX.Element {
   let form!: HTMLFormElement;
   onMount(() => form.querySelector("input")?.focus());
   const problem = () => {
-    const character = findUnsendableCharacter(token().trim());
-    return character && t().signIn.invalid(formatCharacter(character));
+    const fault = findTokenFault(token().trim());
+    if (fault === "too_long") return t().signIn.tooLong;
+    return fault && t().signIn.invalid(formatCharacter(fault.character));
   };
   function submit(): void {
     if (token().trim() === "" || problem()) return;

@@ -1,9 +1,17 @@
 import { type JSX, Show } from "solid-js";
+import { aheadMilliseconds, now } from "../api/client.ts";
 import type { ListState } from "../api/list.ts";
+import { refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
-import { countText, number, t } from "../text/text.ts";
+import { clock, countText, number, t } from "../text/text.ts";
 
-/** Counts the rows that polls have found or lost. The table adds or removes them after a press. */
+/** A little more than the longest pause between the polls of a short list of events. */
+const CURRENT_MILLISECONDS = 65_000;
+
+/**
+ * Counts the rows that polls have found or lost. The table adds or removes them after a press.
+ * If the last poll is old, because the list is long or polling is paused, it says when that was.
+ */
 export function ChangesButton(props: {
   list: Readonly<ListState<unknown>>;
   onShow: () => Promise<void>;
@@ -15,6 +23,8 @@ export function ChangesButton(props: {
     const count = countText({ count: fresh.length, capped: isFreshCapped });
     return fresh.length > 0 && t().events.fresh(count);
   };
+  const polledAt = () => props.list.polledAt + aheadMilliseconds();
+  const isOld = () => props.list.loaded && now() - polledAt() > CURRENT_MILLISECONDS;
   function show(): void {
     scrollTo({ top: 0 });
     void props.onShow();
@@ -24,6 +34,11 @@ export function ChangesButton(props: {
       <Show when={label()}>
         <Button icon="up" look="main" small onPress={show}>
           {label()}
+        </Button>
+      </Show>
+      <Show when={!label() && isOld()}>
+        <Button icon="refresh" small onPress={refresh}>
+          {t().events.oldList(clock(polledAt()))}
         </Button>
       </Show>
     </div>

@@ -1,6 +1,15 @@
 import { useParams } from "@solidjs/router";
 import type { Job, JobBody, JobResult, JobResultPage } from "@todoke/operations/contract";
-import { createEffect, createMemo, createSignal, For, type JSX, on, Show } from "solid-js";
+import {
+  createEffect,
+  createMemo,
+  createSignal,
+  For,
+  type JSX,
+  on,
+  onCleanup,
+  Show,
+} from "solid-js";
 import { api, Refused, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { boostPolling, computePollSeconds, createPolled } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
@@ -271,7 +280,7 @@ export function JobsUnderWay(props: {
   createEffect(on(figures, () => props.onProgress?.(), { defer: true }));
   return (
     <Show when={shown().length > 0}>
-      <ul class="panel jobs" aria-label={t().jobs.title}>
+      <ul ref={reportHeight} class="panel jobs" aria-label={t().jobs.title}>
         <For each={shown()}>
           {(job) => (
             <li class="line row job-row">
@@ -292,6 +301,19 @@ export function JobsUnderWay(props: {
       </ul>
     </Show>
   );
+}
+
+/** The jobs stay at the top of the window, so a list's heading and button must stay below them. */
+function reportHeight(element: HTMLElement): void {
+  const { style } = document.documentElement;
+  const observer = new ResizeObserver(() =>
+    style.setProperty("--jobs-height", `${element.offsetHeight}px`),
+  );
+  observer.observe(element);
+  onCleanup(() => {
+    observer.disconnect();
+    style.removeProperty("--jobs-height");
+  });
 }
 
 const RESULTS_PER_PAGE = 1_000;

@@ -41,7 +41,8 @@ export function createChangeReader(now: () => number = Date.now) {
           return page;
         }
       }
-      // The first page may now end among the recent events, so a slow batch can add to the others.
+      // If more than a page of events is recent, those of a slow batch can land on a later page.
+      // The first page is read whole in that case, so the later ones are too.
       if (isFirstPage(position)) cache.clear();
       const { cursor, period } = position;
       const page = await load({ cursor, ...period, include: "undelivered" });

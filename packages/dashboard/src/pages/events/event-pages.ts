@@ -22,6 +22,8 @@ export interface EventPagesOptions {
 }
 
 const SLOW_POLL_SECONDS = 30;
+/** The API's default. */
+const ROWS_PER_PAGE = 100;
 
 export const countSubscriberRetries = (): number =>
   overview.data?.retrying_by?.subscribers?.count ?? 0;
@@ -41,13 +43,16 @@ const chooseMarks = () => (countSubscriberRetries() > 0 ? "undelivered,retrying"
 const isPollExpensive = (filter: Filter): boolean =>
   isNarrowed(filter) || (filter.state !== undefined && isFinal(filter.state));
 
+/** The pause for up to two pages. The list multiplies it for more. */
 function choosePollSeconds(filter: Filter, { pages, fresh }: Readonly<ListState<Event>>): number {
+  // Such a list has only finished events, and may have to read past many expired ones.
+  if (filter.expires_within) return WHOLE_PAGE_SECONDS;
   if (isPollExpensive(filter)) return SLOW_POLL_SECONDS;
   // Without a filter, each page is read whole once a minute, however rare the polls are. So only a
   // longer pause than that keeps further pages from costing more.
   if (!filter.state && pages > PAGES_AT_FULL_RATE) return WHOLE_PAGE_SECONDS;
   // With a whole page of new events, a poll must read the shown rows separately.
-  return fresh.length >= 100 ? SLOW_POLL_SECONDS : POLL_SECONDS;
+  return fresh.length >= ROWS_PER_PAGE ? SLOW_POLL_SECONDS : POLL_SECONDS;
 }
 
 export function createEventPages(options: EventPagesOptions): List<Event> {

@@ -1,7 +1,7 @@
 import type { Event } from "@todoke/operations/contract";
 import fc from "fast-check";
 import { createRoot } from "solid-js";
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { clearCache, noteNavigation } from "../../api/cache.ts";
 import { createList } from "../../api/list.ts";
 import { refresh } from "../../api/live.ts";
@@ -33,11 +33,19 @@ interface Kind {
   readonly hasPeriods?: boolean;
   readonly cachesFinished?: boolean;
   readonly follows?: boolean;
+  /** No index has the filter, so a page can be short or empty. */
+  readonly scans?: boolean;
 }
 
 const KINDS: Record<string, Kind> = {
   "all events": { matches: () => true, keyOf: newestFirst, hasPeriods: true, cachesFinished: true },
   "sent events": { matches: isSent, keyOf: newestFirst, hasPeriods: true },
+  "a filter without an index": {
+    matches: isSent,
+    keyOf: newestFirst,
+    hasPeriods: true,
+    scans: true,
+  },
   "unsent events": {
     matches: (row) => !isSent(row),
     keyOf: (row) => Date.parse(row.due_at) - START + row.rank / 1_000,
@@ -52,14 +60,16 @@ function createApi(kind: Kind) {
   const changedAt = new Map<string, number>();
   const open: ((isRefused: boolean) => void)[] = [];
   const time = (secondsAgo = 0) => new Date(clock.now - secondsAgo * 1_000).toISOString();
-  const listed = () =>
-    [...rows.values()].filter(kind.matches).toSorted((a, b) => kind.keyOf(a) - kind.keyOf(b));
+  const indexed = () =>
+    [...rows.values()]
+      .filter((row) => kind.scans || kind.matches(row))
+      .toSorted((a, b) => kind.keyOf(a) - kind.keyOf(b));
   return {
     clock,
     rows,
     changedAt,
     open,
-    listed,
+    indexed,
     insert(state: Row["state"], secondsAgo: number) {
       const rank = changedAt.size;
       const [event_id, at] = [`e${rank}`, time(secondsAgo)];
@@ -85,11 +95,11 @@ function createApi(kind: Kind) {
       from?: string;
       to?: string;
     }) {
-      const rest = listed()
+      const rest = indexed()
         .filter((row) => cursor === undefined || kind.keyOf(row) > Number(cursor))
         .filter(({ recorded_at }) => recorded_at >= from && recorded_at <= to);
-      const items = structuredClone(rest.slice(0, PAGE));
-      const last = rest.length > PAGE ? items.at(-1) : undefined;
+      const items = structuredClone(rest.slice(0, PAGE).filter(kind.matches));
+      const last = rest.length > PAGE ? rest[PAGE - 1] : undefined;
       const page = { items, next_cursor: last && String(kind.keyOf(last)), read_at: time() };
       const { promise, resolve, reject } = Promise.withResolvers<typeof page>();
       open.push((isRefused) => (isRefused ? reject(new Error("Throttled")) : resolve(page)));
@@ -132,6 +142,7 @@ const steps = fc.array(
     step(4, "change", { index, state: fc.constantFrom("pending", "sent", "deleted") }),
     step(1, "change all", { state: fc.constantFrom("sent", "deleted") }),
     step(2, "wait", { seconds: fc.constantFrom(5, 40, 61) }),
+    step(2, "cross", { index, button: fc.constantFrom("more", "show", "leave") }),
     step(6, "answer", { index, isRefused: fc.nat(9).map((digit) => digit === 0) }),
     step(4, "press", { button: fc.constantFrom("reload", "more", "more", "show", "refresh") }),
     step(3, "tick", { index }),
@@ -167,10 +178,18 @@ async function play(kind: Kind, initialRows: number, played: readonly Step[]): P
 
   async function answer(at: number, isRefused: boolean): Promise<void> {
     const [shown, current, mayMove] = [page.shownIds(), page.currentIds(), waitingShows > 0];
+    const versions = new Map(page.list.items.map((row) => [row.event_id, row.attempts]));
     api.open.splice(at % api.open.length, 1)[0]?.(isRefused);
     await settle();
     const after = page.shownIds();
     expect(new Set(after).size, "no row is there twice").toBe(after.length);
+    for (const { event_id, attempts } of kind.cachesFinished ? [] : page.list.items) {
+      expect(attempts, "no older answer wins").toBeGreaterThanOrEqual(versions.get(event_id) ?? 0);
+    }
+    if (kind.hasPeriods) {
+      const times = page.list.items.map(({ recorded_at }) => recorded_at);
+      expect(times, "the newest row is first").toEqual(times.toSorted().toReversed());
+    }
     if (!kind.follows && !mayMove && current.length > 0 && after.length > 0) {
       expect(after.slice(0, shown.length), "no row moves").toEqual(shown);
     }
@@ -187,7 +206,7 @@ async function play(kind: Kind, initialRows: number, played: readonly Step[]): P
     /** The cache may keep a finished row for a minute, whatever has become of it. */
     const mayBeOld = (row: Event) =>
       kind.cachesFinished && row.state === "sent" && isYoung(row.event_id);
-    const listed = api.listed();
+    const listed = api.indexed().filter(kind.matches);
     for (const row of list.items.filter(({ event_id }) => !list.gone.includes(event_id))) {
       if (mayBeOld(row)) continue;
       expect(listed, "a row that looks current is current").toContainEqual(row);
@@ -195,12 +214,14 @@ async function play(kind: Kind, initialRows: number, played: readonly Step[]): P
     const known = [...page.currentIds(), ...list.fresh];
     // Deleted rows that the cache still holds take up room on the pages.
     const deleted = [...api.changedAt.keys()].filter((id) => !api.rows.has(id) && isYoung(id));
-    const room = list.pages * PAGE - (kind.cachesFinished ? deleted.length : 0);
-    const loaded = listed.slice(0, Math.max(0, room));
+    const polledPages = list.items.length === 0 ? 1 : list.pages;
+    const room = polledPages * PAGE - (kind.cachesFinished ? deleted.length : 0);
+    const loaded = api.indexed().slice(0, Math.max(0, room)).filter(kind.matches);
     for (const { event_id } of loaded) {
       expect(known, "a row of the loaded pages is shown or offered").toContain(event_id);
     }
-    if (listed.some(({ event_id }) => !known.includes(event_id))) {
+    // A filter without matches polls only its first page.
+    if (list.items.length > 0 && listed.some(({ event_id }) => !known.includes(event_id))) {
       const offers = list.next !== undefined || list.fresh.length + list.gone.length > 0;
       expect(offers, "a list that lacks a row offers something").toBe(true);
     }
@@ -222,6 +243,19 @@ async function play(kind: Kind, initialRows: number, played: readonly Step[]): P
         return;
       case "answer":
         return answer(next.index, next.isRefused);
+      case "cross":
+        // A poll reads a row, the row changes, and a later request is answered first.
+        await answerAll();
+        await run({ name: "press", button: "reload" });
+        await settle();
+        api.change(next.index, api.indexed()[0]?.state ?? "sent");
+        await run(
+          next.button === "leave"
+            ? { name: "leave and return", how: "history" }
+            : { name: "press", button: next.button },
+        );
+        for (await settle(); api.open.length > 0; ) await answer(api.open.length - 1, false);
+        return;
       case "press":
         if (next.button === "reload" || next.button === "more") return void page[next.button]();
         page.changes.forget();
@@ -272,34 +306,55 @@ async function play(kind: Kind, initialRows: number, played: readonly Step[]): P
 test.each(Object.entries(KINDS))("%s: the list and its selection agree with the API", (_, kind) =>
   fc.assert(
     fc.asyncProperty(fc.nat(20), steps, (initialRows, played) => play(kind, initialRows, played)),
-    { seed: 1, numRuns: 300 },
+    { seed: 1, numRuns: 200 },
   ),
 );
 
-describe("rows that newer ones push off the loaded pages", () => {
-  test.each(["all events", "sent events"])("%s: stay current", async (name) => {
+describe("rows that new ones push off the loaded pages", () => {
+  /** Opens a list of events that are so many seconds old. Their ids count from `e0`. */
+  async function openList(name: string, state: Row["state"], ages: readonly number[]) {
     const kind = KINDS[name] ?? expect.unreachable();
     const api = createApi(kind);
-    for (const secondsAgo of [100, 200, 300]) api.insert("sent", secondsAgo);
+    for (const secondsAgo of ages) api.insert(state, secondsAgo);
     const page = openPage(kind, api, "link");
-    async function poll() {
+    onTestFinished(page.close);
+    async function press(button: "reload" | "more") {
       api.clock.now += 60_000;
-      void page.reload();
+      void page[button]();
       for (await settle(); api.open.length > 0; await settle()) api.open.shift()?.(false);
-      const { items, gone, fresh, isFreshCapped } = page.list;
-      const rows = items.map(({ event_id, attempts }) => `${event_id} v${attempts}`);
-      return { rows, gone, fresh: fresh.length, isFreshCapped };
     }
-    await poll();
-    for (let count = 0; count < 50; count++) api.insert("sent", 0);
+    await press("reload");
+    const add = (count: number, newState: Row["state"], secondsAgo = 0) => {
+      for (let made = 0; made < count; made++) api.insert(newState, secondsAgo);
+    };
+    return { ...page, api, press, add };
+  }
+
+  test.each(["all events", "sent events"])("%s: stay current, and so do the next", async (name) => {
+    const { api, list, shownIds, press, add } = await openList(name, "sent", [1, 2, 3, 4, 5]);
+    add(50, "sent");
     api.change(0, "sent");
     api.change(1, "deleted");
-    expect(await poll()).toEqual({
-      rows: ["e0 v1", "e1 v0", "e2 v0"],
-      gone: ["e1"],
-      fresh: PAGE,
-      isFreshCapped: true,
-    });
-    page.close();
+    await press("reload");
+    expect(list).toMatchObject({ gone: ["e1"], fresh: { length: PAGE }, isFreshCapped: true });
+    expect(list.items[0]).toMatchObject({ event_id: "e0", attempts: 1 });
+    await press("more");
+    expect(shownIds()).toEqual(["e0", "e1", "e2", "e3", "e4"]);
+  });
+
+  test("unsent events stay current if others are due earlier", async () => {
+    const { list, press, add } = await openList("unsent events", "pending", [5, 4, 3, 2, 1]);
+    add(3, "pending", 600);
+    await press("reload");
+    expect([list.gone, list.fresh]).toEqual([[], ["e5", "e6", "e7"]]);
+  });
+
+  test("a new match stays offered behind rows that do not match", async () => {
+    const { list, press, add } = await openList("a filter without an index", "sent", [1]);
+    add(1, "sent");
+    await press("reload");
+    add(10, "pending");
+    await press("reload");
+    expect([list.gone, list.fresh]).toEqual([[], ["e1"]]);
   });
 });

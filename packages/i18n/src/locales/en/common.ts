@@ -146,12 +146,14 @@ export const words = {
   signIn: {
     title: "Sign in",
     never: "Enter your token to use this dashboard.",
-    unknown: "The API does not know this token.",
+    unknown:
+      "The API does not know this token. Paste only the token, without quotes or other words.",
     expired: "Your token has expired.",
     label: "Token",
     hint: "Ask the administrator of this stage for one. It is kept until you close this tab.",
     invalid: (character: string) =>
-      `This text contains ${character}, which no token has. Copy the token again, without quotes.`,
+      `This text contains ${character}, which no token has. Paste only the token.`,
+    tooLong: "This text is too long for a token. Paste only the token.",
     resume: "If you sign in as the same user, your open page and your input are kept.",
   },
   silent: {

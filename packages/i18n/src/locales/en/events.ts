@@ -56,9 +56,10 @@ export const words = {
     },
     fresh: (events: string) => `${events} new – show`,
     gone: (events: string) => `${events} out of date – reload`,
+    oldList: (at: string) => `As of ${at} – update`,
     lacksRows: "The list has new rows. Use the button above it to show them.",
     expiryNote:
-      "Oldest first. An event can be missing if it was sent more than a day after it was recorded, or under another retentionDays.",
+      "Oldest first. An event can be missing if it was sent more than a day after it was recorded, or before retentionDays was changed.",
     select: (id: string) => `Select ${id}`,
     selectLoaded: "Select all loaded events",
     selection: "Selection",

@@ -55,9 +55,10 @@ export const words: typeof english = {
     },
     fresh: (events) => `新着 ${events} 件を表示`,
     gone: (events) => `${events} 件の状態が変わりました。最新の一覧を表示`,
+    oldList: (at) => `${at} 時点の一覧です。最新にする`,
     lacksRows: "新しい行があります。一覧の上のボタンで表示できます。",
     expiryNote:
-      "古い順です。記録から 1 日以上たって送信されたイベントや、別の retentionDays で送信されたイベントは、表示されないことがあります。",
+      "古い順です。記録から 1 日以上たって送信されたイベントや、retentionDays の変更前に送信されたイベントは、表示されないことがあります。",
     select: (id) => `${id} を選択`,
     selectLoaded: "読み込み済みの行をすべて選択",
     selection: "選択",
