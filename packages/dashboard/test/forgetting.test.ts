@@ -79,7 +79,6 @@ test.each([
   ["curly quotes", "“todoke_abc”", "contains “ (U+201C)"],
   ["full-width letters", "ｔｏｄｏｋｅ", "contains ｔ (U+FF54)"],
   ["an invisible character", "todoke_\u200babc", "(U+200B), which no token has"],
-  ["20,000 characters", "x".repeat(20_000), "too long"],
 ])("a token with %s is refused with its cause, and is not stored", async (_, token, cause) => {
   const { page, signIn, tokens } = await openWithTokens("/");
   await signIn(token);
@@ -89,6 +88,18 @@ test.each([
   await page.evaluate(`sessionStorage.setItem("todoke.token", "${token}")`);
   await page.reload();
   await signIn(` ${tokens.viewer}\u3000`);
+  await says(page.locator(".who"), "viewer");
+});
+
+test("only the server decides that a token is too long, and the user can sign in again", async () => {
+  const { page, signIn, tokens } = await openWithTokens("/");
+  // A JWT with many groups can be this long.
+  await signIn("x".repeat(15_200));
+  await says(page.getByRole("alert"), "does not know this token");
+  await signIn("x".repeat(20_000));
+  await says(page.getByRole("alert"), "too long");
+  await page.reload();
+  await signIn(tokens.viewer);
   await says(page.locator(".who"), "viewer");
 });
 

@@ -62,6 +62,8 @@ export class Unanswered extends Error {
 const TIMEOUT_MILLISECONDS = 30_000;
 /** After this time the page shows that the API is slow. */
 const SLOW_MILLISECONDS = 4_000;
+/** The statuses of Node and of CloudFront. The API never sees such a request. */
+const HEADERS_TOO_LARGE = [431, 494];
 
 const [silent, setSilent] = createSignal<{
   readonly failure: NetworkFailure;
@@ -96,6 +98,7 @@ async function fetchFromApi(input: RequestInfo | URL, init: RequestInit = {}): P
   try {
     const signal = init.signal ? AbortSignal.any([init.signal, timeout]) : timeout;
     const response = await fetch(input, { ...init, headers, signal, cache: "no-store" });
+    if (token !== null && HEADERS_TOO_LARGE.includes(response.status)) setSignedOut("tooLong");
     const problem = await readProblem(response);
     setSilent(undefined);
     setAnsweredAt(Date.now());
@@ -178,8 +181,8 @@ function syncClock(time: string | null, requestedAt: number): void {
 
 // Authentication
 
-/** Why the user must sign in: no token yet, an unknown token, or an expired one. */
-export type SignedOut = "never" | "unknown" | "expired";
+/** Why the user must sign in: there is no token yet, or it is unknown, expired or too long. */
+export type SignedOut = "never" | "unknown" | "expired" | "tooLong";
 const [signedOut, setSignedOut] = createSignal<SignedOut>();
 
 export { signedOut };
@@ -198,21 +201,15 @@ export function storeToken(token: string | null): void {
   }
 }
 
-/** Node refuses a request whose headers have more than 16 KB, without a problem that names the cause. */
-const MAX_TOKEN_LENGTH = 15_000;
-
-/** @returns why no request can hold this token, such as a curly quote. Undefined if one can. */
-export function findTokenFault(token: string): "too_long" | { character: string } | undefined {
-  if (token.length > MAX_TOKEN_LENGTH) return "too_long";
-  const character = /[^\t -~\u00a0-\u00ff]/u.exec(token)?.[0];
-  return character === undefined ? undefined : { character };
-}
+/** @returns the first character that a header cannot hold, such as a curly quote */
+export const findUnsendableCharacter = (token: string): string | undefined =>
+  /[^\t -~\u00a0-\u00ff]/u.exec(token)?.[0];
 
 export function readToken(): string | null {
   try {
     const token = tokenInMemory ?? sessionStorage.getItem(TOKEN);
     // An older version of this page may have stored one that no request can send.
-    return token && findTokenFault(token) ? null : token;
+    return token && findUnsendableCharacter(token) ? null : token;
   } catch {
     return tokenInMemory;
   }

@@ -1,5 +1,5 @@
 import { createEffect, createSignal, type JSX, Match, onMount, Show, Switch } from "solid-js";
-import { findTokenFault, reach, type SignedOut, storeToken } from "../api/client.ts";
+import { findUnsendableCharacter, reach, type SignedOut, storeToken } from "../api/client.ts";
 import { refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { Empty } from "../components/loaded.tsx";
@@ -13,8 +13,9 @@ import { Logo } from "./frame.tsx";
  * Wraps the app, and shows the sign-in form when the API needs a token.
  *
  * The pages are rendered at once, so that their requests run in parallel with `GET /me`. The first
- * sign-in fills the window. A later one is a dialog, so that the same user keeps their typed input. If the API cannot
- * be reached (`reach.silent`) before `GET /me` has answered, an error fills the window.
+ * sign-in fills the window. A later one is a dialog, so that the same user keeps their typed input.
+ * If the API cannot be reached (`reach.silent`) before `GET /me` has answered, an error fills the
+ * window.
  */
 export function Gate(props: { children: JSX.Element }): JSX.Element {
   // Reloading drops all data that was loaded for the previous user.
@@ -80,9 +81,8 @@ function SignIn(props: { why: SignedOut }): JSX.Element {
   let form!: HTMLFormElement;
   onMount(() => form.querySelector("input")?.focus());
   const problem = () => {
-    const fault = findTokenFault(token().trim());
-    if (fault === "too_long") return t().signIn.tooLong;
-    return fault && t().signIn.invalid(formatCharacter(fault.character));
+    const character = findUnsendableCharacter(token().trim());
+    return character && t().signIn.invalid(formatCharacter(character));
   };
   function submit(): void {
     if (token().trim() === "" || problem()) return;

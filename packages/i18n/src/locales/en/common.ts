@@ -153,7 +153,7 @@ export const words = {
     hint: "Ask the administrator of this stage for one. It is kept until you close this tab.",
     invalid: (character: string) =>
       `This text contains ${character}, which no token has. Paste only the token.`,
-    tooLong: "This text is too long for a token. Paste only the token.",
+    tooLong: "The server has refused this token because it is too long. Paste only the token.",
     resume: "If you sign in as the same user, your open page and your input are kept.",
   },
   silent: {
