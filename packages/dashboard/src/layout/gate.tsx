@@ -3,6 +3,7 @@ import { findUnsendableCharacter, reach, type SignedOut, storeToken } from "../a
 import { refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { Empty } from "../components/loaded.tsx";
+import { formatCodePoint } from "../components/values.tsx";
 import { Dialog } from "../forms/dialog.tsx";
 import { TextField } from "../forms/fields.tsx";
 import { hasUserChanged, me, signInReason } from "../state/session.ts";
@@ -82,7 +83,8 @@ function SignIn(props: { why: SignedOut }): JSX.Element {
   onMount(() => form.querySelector("input")?.focus());
   const problem = () => {
     const character = findUnsendableCharacter(token().trim());
-    return character && t().signIn.invalid(formatCharacter(character));
+    // With its code, because the character may be invisible.
+    return character && t().signIn.invalid(`${character} (${formatCodePoint(character)})`);
   };
   function submit(): void {
     if (token().trim() === "" || problem()) return;
@@ -117,10 +119,4 @@ function SignIn(props: { why: SignedOut }): JSX.Element {
       </Button>
     </form>
   );
-}
-
-/** With its code, because the character may be invisible. */
-function formatCharacter(character: string): string {
-  const code = character.codePointAt(0)?.toString(16).toUpperCase().padStart(4, "0");
-  return `${character} (U+${code})`;
 }

@@ -166,8 +166,8 @@ export function buildLogUrl(context: HealthContext, eventId?: string): string | 
 }
 
 /**
- * Builds all steps but the recording, oldest first. If a manual action overwrote a state of the inbox row, its
- * audit row holds that state as `before`.
+ * Builds all steps but the recording, oldest first. If a manual action overwrote a state of the
+ * inbox row, its audit row holds that state as `before`.
  */
 function buildOtherSteps(row: InboxRow | undefined, entries: readonly ActionOnEvent[]): c.Step[] {
   // A job also has a row for an event that it skipped. That row has overwritten nothing.
