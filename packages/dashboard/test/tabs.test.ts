@@ -210,6 +210,19 @@ test("Recorded is the sum of its parts, also while the overview is older than th
   await says(tabs(page), "Recorded 3 Pending 1 Overdue 1 Stopped 0 Sent 1");
 });
 
+test("the TTL figure falls with Sent, and does not wait for its own poll", async () => {
+  await put([buildSentRow("soon", "C-42", ago(30 * 24 - 1))]);
+  const page = await open("/");
+  const ttl = page.getByRole("region", { name: "TTL" });
+  await says(ttl, "Expire within 24 hours 1 ");
+  await says(tabs(page), "Sent 1");
+  await pauseClock(page);
+  await system.reset();
+  await page.clock.fastForward(20_000);
+  await says(tabs(page), "Sent 0");
+  await says(ttl, "Expire within 24 hours 0 ");
+});
+
 test("the TTL figure leads to the events that expire, oldest first, and so does the export", async () => {
   const sentAgo = (id: string, hours: number) => buildSentRow(id, "C-42", ago(hours));
   const { notification, sent_at, sent_by, ...silent } = sentAgo("no-notification", 30 * 24 - 5);
