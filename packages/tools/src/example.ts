@@ -13,7 +13,7 @@ import { domain } from "./domain.ts";
 import { isExampleServer } from "./webhooks.ts";
 
 const CONSUMER = "packages/functions/src/consumer.handler";
-const SUBSCRIBER = "Subscriber";
+export const SUBSCRIBER = "Subscriber";
 
 /** @returns the names of the components. The first gets the demo events and `--input`. */
 export function listExampleFirst(components: readonly Component[]): string[] {

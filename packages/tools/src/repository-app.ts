@@ -8,12 +8,14 @@ import type { Flags } from "@todoke/local/commands/flags";
 import { print } from "@todoke/local/commands/terminal";
 import { runConfiguration, runInFolder } from "../../todoke/src/configuration/run.ts";
 import { readApp } from "../../todoke/src/configuration/start.ts";
+import { Undeployable } from "../../todoke/src/configuration/undeployable.ts";
 import { domain } from "./domain.ts";
-import { listExampleFirst, withExample } from "./example.ts";
+import { listExampleFirst, SUBSCRIBER, withExample } from "./example.ts";
 import { provideWebhookSecret, routes } from "./webhooks.ts";
 
 /**
  * @param leftOut linked components that must not run
+ * @throws Undeployable if no deploy accepts the configuration
  * @throws OtherComponentFailed with `--once`. The caller then starts without that component.
  */
 export async function readRepository(
@@ -28,15 +30,25 @@ export async function readRepository(
     return await runInFolder(root, () => withoutExit(read));
   } catch (error) {
     if (flags.once && error instanceof OtherComponentFailed) throw error;
+    if (mustStop(error instanceof OtherComponentFailed ? error.cause : error, flags)) throw error;
     // A released clone may have a configuration that needs AWS, and it must still start.
     print(
-      `Warning: sst.config.ts cannot be loaded, so nothing that you have added in infra/ runs. This run has only the domain's consumer, tables and subscriber, and the example's API. The error is:\n${messageOf(error)}\n`,
+      `Warning: sst.config.ts cannot be loaded, so nothing that you have added in infra/ runs. This run has only the domain's consumer, tables and subscriber, and the example's API. The missing subscribers will not get this run's events, not even after you fix this. The error is:\n${messageOf(error)}\n`,
     );
     for (const name of Object.keys(process.env))
       if (!(name in originalEnv)) delete process.env[name];
     const identity = await readIdentity(root, flags.stage);
     return { ...domain, routes, identity, configurationError: messageOf(error) };
   }
+}
+
+/** The missing file of a subscriber that this run leaves out does not stop it. */
+function mustStop(error: unknown, { noSubscribers, skipSubscribers }: Flags): boolean {
+  if (!(error instanceof Undeployable)) return false;
+  const { subscriber } = error;
+  if (subscriber === undefined) return true;
+  const { shownAs = subscriber } = subscriber === SUBSCRIBER ? domain.subscribers.Subscriber : {};
+  return !noSubscribers && !skipSubscribers.some((name) => name === subscriber || name === shownAs);
 }
 
 /**

@@ -134,6 +134,7 @@ export const defaultIdentity: AppIdentity = {
 /** What `app()` of an `sst.config.ts` returns, as far as it has an effect locally. */
 export interface AppSettings {
   readonly name: string;
+  readonly home?: string;
   readonly providers?: { readonly aws?: { readonly region?: string } };
   readonly types?: { readonly ignore?: readonly string[] };
 }

@@ -17,3 +17,16 @@ export function findHandler(
   if (path && module) return { module, export: name };
   return `there is no function "${handler}". Write a path from the folder of sst.config.ts and the name of the export: "src/orders.handler" is \`handler\` in src/orders.ts.`;
 }
+
+/**
+ * For the consumer and the subscribers. A deploy refuses this fault before it runs any transform.
+ * With `bundle`, a later step of the deploy may still build the file.
+ */
+export function findHandlerFault(
+  root: string,
+  { handler, bundle }: { readonly handler?: unknown; readonly bundle?: unknown },
+): string | undefined {
+  if (typeof handler !== "string" || bundle) return undefined;
+  const found = findHandler(root, handler);
+  return typeof found === "string" ? found : undefined;
+}

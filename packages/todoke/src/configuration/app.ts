@@ -23,6 +23,7 @@ import { Unknown } from "./outputs.ts";
 import { readRoutes } from "./routes.ts";
 import type { Configuration } from "./run.ts";
 import { checkSettings } from "./settings.ts";
+import { describeCertainMistake, Undeployable } from "./undeployable.ts";
 import { warnOfCycle, warnOfEqualNames } from "./wiring.ts";
 
 /** @returns the definitions of the tables, by their names in the local system */
@@ -94,7 +95,7 @@ type FunctionReader = ReturnType<typeof createFunctionReader>;
 
 async function readComponent(
   component: Component,
-  { root, stage, app, declarations }: Configuration,
+  { root, stage, app, hasOnlyAws, declarations }: Configuration,
   { fail, readSettings, toReader }: FunctionReader,
 ): Promise<LocalComponent> {
   const { args = {}, name: componentName, instance } = component.resource;
@@ -104,7 +105,7 @@ async function readComponent(
   if (alertFault) fail(component.resource, alertFault);
 
   const consumer = {
-    ...(await toReader(component.consumer, OWN_LINKS.consumer)),
+    ...(await toReader(component.consumer, "consumer")),
     ...(await resolveConcurrency(args.maximumConcurrency, component.resource, declarations)),
   };
   await warnOfCycle(component, consumer, declarations);
@@ -120,7 +121,7 @@ async function readComponent(
       typeof delivery === "string"
         ? fail(subscriber.resource, delivery)
         : {
-            ...(await toReader(subscriber, OWN_LINKS.subscriber)),
+            ...(await toReader(subscriber, "subscriber")),
             ...(await resolveConcurrency(
               subscriber.given.maximumConcurrency,
               subscriber.resource,
@@ -133,6 +134,12 @@ async function readComponent(
   const sweeper = await readSettings(component.sweeper.resource, [], OWN_LINKS.sweeper);
   const { copyFiles } = await resolveArgs(component.sweeper.resource, ["copyFiles"], declarations);
   await checkSettings(component, declarations);
+  // The component's callbacks, such as its transforms, have run now. One that has failed has only
+  // caused a warning.
+  for (const cause of declarations.causes) {
+    const mistake = describeCertainMistake(cause, hasOnlyAws, declarations);
+    if (mistake) throw new Undeployable(mistake);
+  }
 
   // `findComponentFault` has checked these types.
   const { retentionDays, quickRetries } = args as Pick<App, "retentionDays" | "quickRetries">;

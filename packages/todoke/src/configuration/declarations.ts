@@ -61,12 +61,24 @@ export const getLinkDefinition = (instance: object): LinkDefinition =>
 
 export type Declarations = ReturnType<typeof createDeclarations>;
 
-/** @param locate finds the file and line of the configuration in an error's stack */
-export function createDeclarations(locate: (at: unknown) => string | undefined) {
+/** Finds a file and line of the configuration in an error's stack, such as `infra/events.ts:12`. */
+export interface Locator {
+  /** If a library has thrown the error, this is the line that has called the library. */
+  findAppLine(at: unknown): string | undefined;
+  /** @returns undefined if a library has thrown the error */
+  findThrowingLine(at: unknown): string | undefined;
+}
+
+export function createDeclarations(locator: Locator) {
   const resources = new Map<unknown, Resource>();
   const warnings = new Set<string>();
-  const located = (text: string, at: unknown) => atLocation(text, locate(at));
-  const warn = (text: string, at: unknown) => void warnings.add(`Warning: ${located(text, at)}`);
+  const located = (text: string, at: unknown) => atLocation(text, locator.findAppLine(at));
+  const causes: unknown[] = [];
+  const warn = (text: string, at: unknown) => {
+    warnings.add(`Warning: ${located(text, at)}`);
+    causes.push(at);
+  };
+  const missingMembers: { readonly name: string; readonly at: Error }[] = [];
   const components: Component[] = [];
   const running: Component[] = [];
   return {
@@ -83,8 +95,13 @@ export function createDeclarations(locate: (at: unknown) => string | undefined) 
     withChosenArchitecture: new Set<string>(),
     /** More are added while outputs are resolved. */
     warnings,
+    /** What each warning has got as `at`. If a callback of the app has failed, that is its error. */
+    causes,
+    /** Each read of a member that a Todoke component does not have. */
+    missingMembers,
     warn,
     located,
+    locator,
     outputs: createOutputs({ warn, isResource: (value) => resources.has(value) }),
   };
 }

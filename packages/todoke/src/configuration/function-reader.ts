@@ -1,12 +1,15 @@
 // From the declaration of one function to its code and settings in the local system.
+import { OWN_LINKS } from "@todoke/functions/variables";
 import type { AppFunction } from "@todoke/local/base/app";
 import { UsageError } from "@todoke/local/base/usage-error";
+import { findHandlerFault } from "../args/handler.ts";
 import { formatNotATable } from "../args/mistakes.ts";
 import { findFunctionCode } from "./code.ts";
 import { localTableName } from "./components.ts";
 import type { Declarations, OwnFunction, Resource } from "./declarations.ts";
 import { findLinkedResources, resolveArgs, resolveFunctionSettings } from "./functions.ts";
 import type { Configuration } from "./run.ts";
+import { Undeployable } from "./undeployable.ts";
 
 const isTable = ({ type }: Resource): boolean => type === "sst.aws.Dynamo";
 
@@ -73,15 +76,13 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
     return settings;
   }
 
-  /**
-   * Reads a function that reads a queue: the consumer or a subscriber.
-   *
-   * @param ownLinks the names of Todoke's links, which no resource that the app links may have
-   */
+  /** Reads a function that reads a queue: the consumer or a subscriber. */
   async function toReader(
     { resource, given: options }: OwnFunction,
-    ownLinks: readonly string[],
+    kind: "consumer" | "subscriber",
   ): Promise<AppFunction> {
+    // No resource that the app links may have one of these names.
+    const ownLinks: readonly string[] = OWN_LINKS[kind];
     const list: unknown[] = Array.isArray(options.tables) ? options.tables : [];
     const tables = list.map((instance, index) => {
       const table = resources.get(instance);
@@ -103,7 +104,15 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
       if (listDeclaredTables(declarations).includes(linked)) needed.add(linked);
     }
     const code = await readCode(resource);
-    if (typeof code === "string") return fail(resource, code);
+    if (typeof code === "string") {
+      // A text with an unknown part resolves to an object, and is then not checked.
+      const handler =
+        typeof options.handler === "string" && (await outputs.resolve(options.handler));
+      const fault = findHandlerFault(root, { handler, bundle: options.bundle });
+      if (fault === undefined) return fail(resource, code);
+      const message = declarations.located(`${resource.name}: ${fault}`, resource.at);
+      throw new Undeployable(message, kind === "subscriber" ? resource.name : undefined);
+    }
     return {
       ...code,
       ...(await readSettings(resource, tables, ownLinks)),

@@ -18,6 +18,7 @@ import type { Args, Declarations, LinkDefinition, Resource } from "./declaration
 import { createLinksOutput } from "./links.ts";
 import { anything, createNamespace, type Members, UNKNOWN_TEXT } from "./stand-ins.ts";
 import { declareTodoke, todokeMethods } from "./todoke.ts";
+import { createOtherMembers } from "./todoke-members.ts";
 
 const TODOKE = "todoke.Todoke";
 
@@ -189,7 +190,10 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       pathsByPrototype.set(prototype, path);
       if (path.startsWith("sst.") || path === TODOKE)
         wrap({ prototype }, (instance) => linkDefinitions.get(instance) ?? {});
-      if (path === TODOKE) Object.assign(prototype, todokeMethods);
+      if (path === TODOKE) {
+        Object.assign(prototype, todokeMethods);
+        Object.setPrototypeOf(prototype, createOtherMembers(declarations));
+      }
       if (path !== "sst.aws.Function") return;
       Object.assign(prototype, {
         addEnvironment(this: object, variables: unknown) {
@@ -230,6 +234,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       // SST has no `isLocal`. The example's infra/local.ts reads it.
       $cli: { command: "dev", paths: { root }, isLocal: true },
       $asset: anything,
+      $secrets: anything,
       $linkable: wrap,
       $output: output,
       $resolve: all,

@@ -190,7 +190,9 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
         const passedOn = findUnknowns(result);
         return unknowns.every((unknown) => passedOn.includes(unknown)) ? result : new Unknown();
       } catch (error) {
-        if (unknowns.length === 0) warn(`A callback of apply has failed: ${error}`, origin);
+        // Other errors may have no line of the app in their stack, such as that of a timeout.
+        const at = error instanceof ReferenceError ? error : origin;
+        if (unknowns.length === 0) warn(`A callback of apply has failed: ${error}`, at);
         return new Unknown();
       }
     });

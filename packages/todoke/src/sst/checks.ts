@@ -7,7 +7,7 @@ import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { type DeliveryOptions, parseDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { findAlertsFault } from "@todoke/sweeper/alerts/settings";
-import { findHandler } from "../args/handler.ts";
+import { findHandlerFault } from "../args/handler.ts";
 import {
   findComponentFault,
   findSubscriberFault,
@@ -149,11 +149,9 @@ function checkNotBoth<Key extends string>(
   );
 }
 
-export function checkHandler(name: string, { handler, bundle }: ReaderArgs): void {
-  if (typeof handler !== "string" || bundle) return;
-  const found = findHandler($cli.paths.root, handler);
-  // A string is the reason why the handler was not found.
-  if (typeof found === "string") throw new VisibleError(`${name}: ${found}`);
+export function checkHandler(name: string, args: ReaderArgs): void {
+  const fault = findHandlerFault($cli.paths.root, args);
+  if (fault) throw new VisibleError(`${name}: ${fault}`);
 }
 
 export function checkSubscriber(
