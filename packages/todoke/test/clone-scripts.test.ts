@@ -108,7 +108,11 @@ test("the state folder stays valid if infra/ has other names, and a second compo
   addToInfra('throw new Error("needs AWS");');
   const plain = await start();
   expect(plain.summary).toMatchObject({ recorded: 0, skipped: 4, letters: 0 });
-  expect(plain.output.match(/Warning: \S+/g)).toEqual(["Warning: sst.config.ts"]);
+  // The plain example has no link with the inbox's new name.
+  expect(plain.output.match(/Warning: .*/g)).toEqual([
+    expect.stringMatching(/^Warning: sst.config.ts cannot be loaded/),
+    expect.stringMatching(/^Warning: The subscriber Stock does not start.*"ReserveInbox" is not/),
+  ]);
 });
 
 test.each([
@@ -121,12 +125,14 @@ test.each([
     /awaits a value that only a deploy has/,
   ],
   ["process.exit(1);", /has called process\.exit/],
+  ['await import("./ignored-by-git.ts");', /Could not resolve ".\/ignored-by-git.ts"/],
 ])("it runs the plain example, and warns, if infra/ has %s", async (code, error) => {
   addToInfra(code);
   // Version 0.7 did not read this file.
   writeInto(clone, ".env", "AWS_ENDPOINT_URL_DYNAMODB=http://127.0.0.1:1\n");
   const { output, summary } = await start();
   expect(output).toContain("Warning: sst.config.ts cannot be loaded");
+  expect(output).toContain("The missing subscribers will not get this run's events");
   expect(output).toMatch(error);
   expect(summary).toMatchObject({
     recorded: 3,
@@ -134,6 +140,41 @@ test.each([
     configurationError: expect.stringMatching(error),
   });
   expect(Object.keys(summary.subscribers)).toEqual(["Stock"]);
+});
+
+const MISSING_FILE = 'events.subscribe("Mail", { handler: "mial.handler" });';
+
+test.each([
+  [MISSING_FILE, "--once --input orders.jsonl", /Mail: there is no function "mial.handler"/],
+  ['events.subscribe("Mail", { handler: "a.handler" );', "--once", /ERROR: Expected "}"/],
+  ['events.subcribe("Mail", {});', "--once", /Todoke has no method subcribe/],
+  ['evnts.subscribe("Mail", {});', "--once --no-subscribers", /evnts is not defined/],
+  [
+    'new (await import("todoke/sst")).Todoke("Other", { consumer: "a.handler" });',
+    "",
+    /OtherConsumer: there is no function/,
+  ],
+])("it stops before it has stored anything, if infra/ has %s", async (code, flags, error) => {
+  addToInfra(code);
+  const output = await shell(clone, `npm start -- ${flags} || echo "status $?"`);
+  expect(output).toMatch(error);
+  const lastLine = readFileSync(join(clone, "infra/subscribers.ts"), "utf8").split("\n").length;
+  expect(output).toContain(`infra/subscribers.ts:${lastLine}`);
+  expect(output).toMatch(/\nstatus 2\n$/);
+  expect(existsSync(join(clone, ".todoke/state"))).toBe(false);
+});
+
+test("a missing file does not stop a run that leaves out its function", async () => {
+  addToInfra(`const { Todoke } = await import("todoke/sst");
+    const other = new Todoke("Other", { consumer: "a.handler" });
+    events.subscribe("Forward", { handler: "packages/functions/src/subscriber.handler", link: [other], types: ["none"] });`);
+  const linked = await start();
+  expect(linked.output).toMatch(/Warning: the linked component Other cannot run/);
+  expect([linked.summary.recorded, linked.summary.configurationError]).toEqual([3, undefined]);
+
+  edit("infra/subscribers.ts", "src/subscriber.handler", "src/gone.handler");
+  for (const flag of ["--no-subscribers", "--skip-subscribers Stock"])
+    expect((await start(flag)).summary.configurationError).toMatch(/no function ".*gone.handler"/);
 });
 
 test("a promise of infra/ that rejects is a warning, and the app runs", async () => {

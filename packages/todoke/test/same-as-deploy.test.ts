@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeInto } from "@todoke/testing/manual";
@@ -54,6 +54,14 @@ const configuration = `export default $config({
     new sst.aws.Function("Hook", {
       handler: "src/hook.handler", url: true, link: [orders, settings, new sst.aws.Bucket("Files")],
     });
+    // The deploy lists the members of the real component. The local run then looks for each.
+    const { readFileSync, writeFileSync } = await import("node:fs");
+    const members = [];
+    for (let owner = orders; owner && !$cli.isLocal; owner = Object.getPrototypeOf(owner))
+      members.push(...Object.getOwnPropertyNames(owner));
+    const file = $cli.paths.root + "/members.json";
+    if (!$cli.isLocal) writeFileSync(file, JSON.stringify(members));
+    else console.log("MISSING", JSON.stringify(JSON.parse(readFileSync(file)).filter((name) => !orders[name])));
   },
 });`;
 
@@ -136,4 +144,9 @@ test("one line names what only AWS knows", () => {
   expect(local.output().match(/^Only AWS knows.*/gm)).toEqual([
     expect.stringMatching(/here: Resource.Files.name$/),
   ]);
+});
+
+test("the local component has each member of the real one, so that no valid call is refused", () => {
+  expect(readFileSync(join(app, "members.json"), "utf8")).toContain('"getProvider"');
+  expect(local.output()).toContain("MISSING []");
 });

@@ -3,17 +3,24 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { AppFunction } from "@todoke/local/base/app";
 import { describeLateValues, fillInLateValues } from "@todoke/local/base/late-values";
+import { UsageError } from "@todoke/local/base/usage-error";
 import { withDatabaseUrl } from "@todoke/local/engines/postgres";
 import { writeInto } from "@todoke/testing/manual";
 import { stop } from "esbuild";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { resolveApp } from "./app.ts";
 import { runConfiguration } from "./run.ts";
+import { Undeployable } from "./undeployable.ts";
 
 afterAll(stop);
 
+const PROVIDERS = 'providers: { aws: {}, neon: "1", "@upstash/pulumi": "1" }';
+
 /** `run` starts in line 5 of the file. */
-async function read(run: string, { top = "", servesRoutes = true } = {}) {
+async function read(
+  run: string,
+  { top = "", servesRoutes = true, app = PROVIDERS, files = {} } = {},
+) {
   const root = realpathSync(mkdtempSync(join(tmpdir(), "todoke-configuration-")));
   const globals = Object.keys(globalThis);
   onTestFinished(() => {
@@ -22,19 +29,20 @@ async function read(run: string, { top = "", servesRoutes = true } = {}) {
       if (!globals.includes(name)) Reflect.deleteProperty(globalThis, name);
   });
   writeInto(root, "src/a.ts", "export type A = string;");
+  for (const [file, text] of Object.entries(files)) writeInto(root, file, String(text));
   writeInto(
     root,
     "sst.config.ts",
     `${top}export default $config({
-    app: () => ({ name: "my-shop", providers: { aws: {}, neon: "1", "@upstash/pulumi": "1" } }),
+    app: () => ({ name: "my-shop", ${app} }),
     async run() { const { Todoke } = await import("todoke/sst");
       const handler = "src/a.handler", keys = { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } };
       ${run}
     } });`,
   );
   const configuration = await runConfiguration(root, "local");
-  const app = await resolveApp(configuration, { names: ["Orders"] }, servesRoutes);
-  return { ...app, root, warnings: [...configuration.declarations.warnings] };
+  const resolved = await resolveApp(configuration, { names: ["Orders"] }, servesRoutes);
+  return { ...resolved, root, warnings: [...configuration.declarations.warnings] };
 }
 
 const linkOf = ({ environment = {} }: AppFunction, name: string) =>
@@ -370,6 +378,109 @@ test.each([
   const { warnings } = await read(`new Todoke("Orders", { ${args} });`);
   expect(warnings).toEqual([expect.stringContaining(warning)]);
   expect(warnings[0]).toMatch(/\(at sst.config.ts:5\)$/);
+});
+
+describe("a mistake", () => {
+  const onlyAws = 'home: "aws", providers: { aws: {} }';
+  const files = {
+    "infra/broken.ts": "export const a = 1;\nexport const b = {;",
+    "node_modules/broken/index.js": "module.exports = {;",
+    "node_modules/sloppy/index.js": "implicit = 1;",
+  };
+  /** `code` is in line 6. */
+  const readAfterOrders = (code: string, app = onlyAws) =>
+    read(`const orders = new Todoke("Orders", { consumer: handler });\n${code}`, { app, files });
+  const failureOf = (code: string, app?: string) =>
+    readAfterOrders(code, app).then(expect.unreachable, (error) => error);
+  const withMail = (args: string) => `orders.subscribe("Mail", { handler, ${args} });`;
+  const NO_LIMIT = /^limit is not defined.* \(at sst.config.ts:6\)$/;
+
+  test.each([
+    ["orders.subscribe(;", /^sst.config.ts:6:17: ERROR: Unexpected ";"/m],
+    ['await import("./infra/broken.ts");', /^infra\/broken.ts:2:18: ERROR/m],
+    ['await import("./ignored.ts"); await import("./infra/broken.ts");', /broken.ts:2:18/],
+    [
+      'orders.subscribe("Mail", { handler: "src/b.handler" });',
+      /^Mail: there is no function "src\/b.handler".*:6\)$/,
+    ],
+    [
+      'orders.subcribe("Mail", { handler });',
+      /^Todoke has no method subcribe \(did you mean subscribe\?\).*:6\)$/,
+    ],
+    [
+      'orders\n.addRoute(...["/"]);',
+      /^Todoke has no method addRoute, so a deploy fails \(at sst.config.ts:7\)$/,
+    ],
+    [
+      'new (class extends Todoke {})("B", { consumer: handler }).on();',
+      /^Todoke has no method on,/,
+    ],
+    ['ordrs.subscribe("Mail", { handler });', /^ordrs is not defined.* \(at sst.config.ts:6\)$/],
+    ["new AWS.sqs.Queue();", /^AWS is not defined/],
+    [`$transform(sst.aws.Function, () => limit); ${withMail("")}`, NO_LIMIT],
+    [withMail("transform: { function: () => limit }"), NO_LIMIT],
+    [withMail("environment: { A: $output(1).apply(() => limit) }"), NO_LIMIT],
+  ])("%s is refused, with its line", async (code, message) => {
+    const error = await failureOf(code);
+    expect(error).toBeInstanceOf(Undeployable);
+    expect(error.message).toMatch(message);
+  });
+
+  test("an undefined name is refused in app(), and if only the home is aws", async () => {
+    expect(await failureOf("", `${onlyAws}, removal`)).toBeInstanceOf(Undeployable);
+    expect(await failureOf("limit;", 'home: "aws"')).toBeInstanceOf(Undeployable);
+    expect(await failureOf("limit;", 'home: "local", providers: { aws: true }')).toBeInstanceOf(
+      Undeployable,
+    );
+  });
+
+  test.each([
+    'await import("./ignored.ts");',
+    'await import("broken");',
+    'JSON.parse((await aws.ssm.getParameter({ name: "a" })).value);',
+    'orders.subscribe("Mail", { handler: "b.handler", bundle: "dist" });',
+    'orders.subscribe("Mail", { handler: "b.handler", bundle: new sst.aws.Bucket("B").name });',
+    'orders.subscribe("Mail", { handler: `src/${(await aws.getRegion()).name}.handler` });',
+    "orders.on;\nprocess.env.on();",
+  ])("%s fails here, but may work in a deploy", async (code) => {
+    const error = await failureOf(code);
+    expect(error).toBeInstanceOf(UsageError);
+    expect(error).not.toBeInstanceOf(Undeployable);
+  });
+
+  test.each([
+    ['if (orders.addRoute) orders.addRoute("/"); orders.on?.();', onlyAws],
+    [
+      'orders.getProvider("aws"); orders.url.apply(String); orders.nodes.ops.subscribe("A");',
+      onlyAws,
+    ],
+    [
+      "Todoke.prototype.tag = () => {}; orders.tag(); orders.own = () => {}; orders.own();",
+      onlyAws,
+    ],
+    ["try { limit; } catch {} if (typeof limit === 'number') limit; $secrets.Key;", onlyAws],
+    ['new cloudflare.Zone("Z");', 'home: "cloudflare", providers: { aws: {} }'],
+    ['new scaleway.Server("S");', 'home: "aws", providers: { own: { package: "@acme/scaleway" } }'],
+  ])("%s runs without a warning", async (code, app) => {
+    expect((await readAfterOrders(code, app)).warnings).toEqual([]);
+  });
+
+  test.each([
+    ["limit;", 'home: "cloudflare", providers: { aws: {} }', /limit is not defined/],
+    ['await import("sloppy");', onlyAws, /implicit is not defined/],
+    [
+      'new sst.aws.Function("Api", { handler: "b.handler", url: true, link: [orders] });',
+      onlyAws,
+      /Api is not served: there is no function/,
+    ],
+    [
+      'new sst.aws.Function("Api", { handler, url: true, link: [orders], transform: { function: () => limit } });',
+      onlyAws,
+      /limit is not defined/,
+    ],
+  ])("%s is only a warning", async (code, app, warning) => {
+    expect((await readAfterOrders(code, app)).warnings).toEqual([expect.stringMatching(warning)]);
+  });
 });
 
 test("a class that extends Todoke has its subscribers", async () => {

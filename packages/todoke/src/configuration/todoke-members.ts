@@ -9,8 +9,8 @@ const MEMBERS = new Set([
   ...["component", "quickRetries", "fifo", "suppliedTopic", "preflight", "partOptions", "alarms"],
   ...["undeliveredPolicy", "subscriptions", "subscriberStorage"],
   // Of Pulumi's `ComponentResource`. Its internal names begin with two underscores.
-  ...["urn", "getProvider", "getData", "initialize", "registerOutputs"],
-  ...["pulumiResourceName", "pulumiResourceType"],
+  ...["urn", "getProvider", "getData", "registerOutputs"],
+  ...["initialize", "initializeAndRegisterOutputs"],
   // A stand-in needs this one to mark a JSON text as unknown.
   "toJSON",
 ]);
