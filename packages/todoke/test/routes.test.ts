@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeInto } from "@todoke/testing/manual";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { signedRequest } from "../src/try/signed-request.ts";
 import { type Running, startTodoke, todoke } from "./command.ts";
 import { installInto } from "./install.ts";
@@ -28,6 +28,7 @@ route("Api", { link: [orders, new sst.Secret("StripeSecret")] });
 route("Echo", { timeout: "2 minutes" });
 route("Hang", { timeout: "2 seconds" });
 route("Broken");
+route("Unlinked");
 route("Stream", { streaming: true });
 route("Old", { runtime: "nodejs22.x" });`;
 
@@ -35,6 +36,7 @@ const echo = `import { existsSync } from "node:fs";
 import { VERSION } from "./version.ts";
 export const handler = async (event) => {
   if (event.rawPath === "/throw") throw new RangeError("no");
+  if (event.rawPath === "/reject") return new Promise(() => Promise.reject(new RangeError("late")));
   if (event.rawPath === "/slow") {
     console.log("slow has begun");
     while (!existsSync(${JSON.stringify(join(app, "slow may end"))})) await new Promise((end) => setTimeout(end, 50));
@@ -105,8 +107,9 @@ beforeAll(async () => {
     export const handler = handle(new Hono().post("/webhooks/stripe", (c) => stripe(c.req.raw)));`,
   );
   source("echo.ts", `console.log("starting");${echo}`);
-  source("hang.ts", "export const handler = () => new Promise(() => {});");
+  source("hang.ts", 'export const handler = () => new Promise(() => console.log("called"));');
   source("version.ts", "export const VERSION = 1;");
+  source("unlinked.ts", 'import { Resource } from "sst";\nconsole.log(Resource.Billing.name);');
   source("broken.ts", 'import "./missing.ts";');
   source(
     "stream.ts",
@@ -117,8 +120,9 @@ beforeAll(async () => {
   );
   source(
     "old.ts",
-    'export const handler = (_, __, done) => { setTimeout(done, 10, null, "called"); };',
+    'console.log("loaded"); export const handler = (_, __, done) => { setTimeout(done, 10, null, "called"); };',
   );
+  write("unknown.jsonl", '{ "type": "unknown", "data": {} }\n');
   write("events.jsonl", '{ "type": "stripe.invoice.paid", "data": { "id": "evt_1" } }');
   return () => rmSync(app, { recursive: true, force: true });
 });
@@ -135,10 +139,22 @@ describe("todoke start", () => {
   };
   const call = (path: string, init?: RequestInit) => fetch(local.urlOf("Echo") + path, init);
 
-  test("prints what the consumer says while it loads, and starts no route", () => {
+  test("prints what the consumer says while it loads", () => {
     expect(local.output()).toMatch(/^\[consumer\] loading$/m);
     expect(local.output()).toMatch(/^Warning: .*onerror \(did you mean onError\?\)/m);
-    expect(local.output()).not.toMatch(/starting|missing\.ts/);
+  });
+
+  test("loads the routes in order after the banner, calls none, and names those that fail", async () => {
+    await local.prints(/^\[Old\] loaded$/m);
+    const [beforeBanner, afterBanner = ""] = local.output().split(/^ +State .*$/m);
+    expect(beforeBanner).not.toMatch(/\[(Echo|Old)\]|The route/);
+    expect(afterBanner.match(/^(\[(Echo|Hang|Old)\]|Warning:).*/gm)).toEqual([
+      "[Echo] starting",
+      "Warning: The route Broken cannot be bundled. Build failed with 1 error:",
+      'Warning: The route Unlinked does not start. Error: "Billing" is not linked in your sst.config.ts to Unlinked (at packages/functions/src/unlinked.ts:2). Add it to this function\'s `link`.',
+      "[Old] loaded",
+    ]);
+    expect(afterBanner).toMatch(/broken.ts:1:7: ERROR: Could not resolve ".\/missing.ts"/);
   });
 
   test("a signed request reaches subscribers that have their files and settings", async () => {
@@ -207,6 +223,14 @@ describe("todoke start", () => {
     expect((await call("", { method: "POST", body: "a".repeat(6_300_000) })).status).toBe(413);
   });
 
+  test("an unhandled rejection is a 502, and one line with its place", async () => {
+    expect((await call("reject")).status).toBe(502);
+    await local.prints(
+      /^\[Echo\] Unhandled Promise Rejection: RangeError: late \(at packages\/.*echo.ts:5\)$/m,
+    );
+    expect(local.output()).not.toMatch(/.{1000}/);
+  });
+
   test("a page on this machine may call a route, and one of another site may not", async () => {
     const preflight = (origin: string) =>
       call("", { method: "OPTIONS", headers: { origin, "access-control-request-method": "PUT" } });
@@ -241,6 +265,13 @@ describe("todoke start", () => {
     const streamed = await fetch(local.urlOf("Stream"));
     expect([streamed.status, await streamed.text()]).toEqual([202, "ab"]);
     expect(await (await fetch(local.urlOf("Old"))).text()).toBe("called");
+  });
+
+  test("a subscriber that cannot load is named without an event", async () => {
+    source("audit.ts", 'throw new Error("no key");');
+    await local.prints(
+      /^Warning: The subscriber Audit does not start. Error: no key \(at .*audit.ts:1\)$/m,
+    );
   });
 
   test("a changed .env file asks for a restart", async () => {
@@ -279,14 +310,23 @@ describe("todoke start --once", () => {
       /Mail: 1 handled, 0 skipped\n +Audit: 0 handled, 1 skipped; no handler for stripe.invoice.paid\n/,
     );
     expect(output).toContain("Audit: It skips stripe.invoice.paid, and wants stripe.invoice.payed");
-    expect(output).not.toContain("Route");
+    expect(output).not.toMatch(/route/i);
   });
 
   test("compares the handlers of a subscriber that gets no notification", async () => {
     source("audit.ts", audit('{ "stripe.invoice.payed": async () => {} }'));
-    write("unknown.jsonl", '{ "type": "unknown", "data": {} }\n');
     const { output } = await todoke(app, "start --once --fresh --input unknown.jsonl").ended;
     expect(output).toContain("Audit: It skips stripe.invoice.paid, and wants stripe.invoice.payed");
+  });
+
+  test("names a subscriber that cannot load, and passes if it has no notification", async () => {
+    source("audit.ts", 'throw new Error("no key");');
+    const { status, output } = await todoke(app, "start --once --fresh --input unknown.jsonl")
+      .ended;
+    expect(output.match(/.*does not start.*/g)).toEqual([
+      expect.stringMatching(/^Warning: The subscriber Audit does not start. Error: no key/),
+    ]);
+    expect(status).toBe(0);
   });
 
   test("--json is the last line, and the only one of stdout", async () => {
@@ -305,6 +345,16 @@ describe("todoke start --once", () => {
     expect(output).toContain('Audit and Mail both have the name "mail"');
   });
 
+  test("a mistake that fails every deploy stops it before it sends an event", async () => {
+    write("infra/events.ts", infra.replace('.subscribe("Audit"', '.subcribe("Audit"'));
+    onTestFinished(() => write("infra/events.ts", infra));
+    expect(await once()).toMatchObject({
+      status: 2,
+      output:
+        "Todoke has no method subcribe (did you mean subscribe?), so a deploy fails (at infra/events.ts:10)\n",
+    });
+  });
+
   test("a subscriber that cannot start ends the run with its error", async () => {
     source("audit.ts", audit("{}").replace("AuditInbox", "MailInbox"));
     source("mail.ts", "export const main = 1;");
@@ -312,7 +362,7 @@ describe("todoke start --once", () => {
     expect(output).toMatch(
       /Audit cannot start, so its queue keeps 1 notification.*Its own inbox is Resource.AuditInbox/,
     );
-    expect(output).toMatch(/Mail needs the export handler, and packages.*mail.ts has only main/);
+    expect(output).toMatch(/subscriber Mail does not start.*handler is .*Its file exports main$/m);
     expect(status).toBe(1);
   });
 });

@@ -257,6 +257,7 @@ async function runLiveMode(flags: Flags, app: App, program: Program): Promise<nu
   const requests = await program.requests?.(system, demo);
   const hasDemo = demo !== undefined;
   print(formatBanner({ app, system, dashboards, hasDemo, demoRoute: requests }), process.stdout);
+  void system.checkRoutes();
 
   await showCounts(system.components);
   process.stdout.write("\nStopping. Queued messages are kept for the next start.\n");

@@ -54,7 +54,7 @@ test("a function that cannot start is printed once, and again after a reload", (
   const cause = { errorType: "Error", errorMessage: "No key", stackTrace: [] };
   const print = createProblemPrinter();
   const fail = (number: number) => {
-    const error = new InitFailed(`consumer-${number}`, cause);
+    const error = new InitFailed({ name: `consumer-${number}`, label: "consumer" }, cause);
     print(String(error), error);
   };
   fail(1);

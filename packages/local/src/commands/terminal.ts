@@ -48,10 +48,8 @@ export function createProblemPrinter(): (problem: string, error?: unknown) => vo
     // A deploy can bring the same error back, and the user must see that.
     if (!(error instanceof InitFailed)) printedAt.clear();
     else {
-      // Each attempt runs in a process with another number, so the key leaves the numbers out.
-      const key = problem.replace(/-\d+/g, "");
-      if (Date.now() - (printedAt.get(key) ?? 0) < WINDOW_MILLISECONDS) return;
-      printedAt.set(key, Date.now());
+      if (Date.now() - (printedAt.get(problem) ?? 0) < WINDOW_MILLISECONDS) return;
+      printedAt.set(problem, Date.now());
     }
     print(problem);
   };

@@ -28,8 +28,6 @@ export interface Bundle {
   readonly sources: readonly string[];
   /** The folder of each installed package that it imports and does not contain, by name. */
   readonly externals: Readonly<Record<string, string>>;
-  /** The names that it exports. Empty if they are known only when it runs. */
-  readonly exports: readonly string[];
   /** All files that its build has written. */
   readonly outputs: readonly string[];
 }
@@ -88,7 +86,7 @@ export async function bundleHandlers<Name extends string>(
   const bundles = names.map((name) => {
     const file = resolve(outDirectory, name, `bundle${extension}`);
     const output = metafile.outputs[relative(root, file).replaceAll("\\", "/")];
-    const { bytes = 0, inputs = {}, entryPoint = "", exports = [] } = output ?? {};
+    const { bytes = 0, inputs = {}, entryPoint = "" } = output ?? {};
     const importedFiles = listImportedFiles(entryPoint, metafile);
     const totals: Record<string, number> = {};
     const sources = importedFiles.filter(
@@ -106,8 +104,6 @@ export async function bundleHandlers<Name extends string>(
       bytes,
       inputs: Object.fromEntries(sorted),
       sources: sources.map((path) => resolve(root, path)),
-      // A CommonJS module shows only the export `default`.
-      exports: exports.includes("default") ? [] : exports,
       externals: findExternalPackages(importedFiles, metafile),
       outputs: Object.keys(metafile.outputs).map((path) => resolve(root, path)),
     };

@@ -37,6 +37,10 @@ export function buildFunctionNames(component: Component, app: App) {
 export const toDeclaredName = (functionName: string): string =>
   functionName.replace(/^(subscriber|route)-/, "");
 
+/** Such as "subscriber Stock" or "route Api". */
+const toLabel = (functionName: string, { shownAs }: AppFunction): string =>
+  shownAs ? `subscriber ${shownAs}` : functionName.replace("-", " ");
+
 /** SST's default. */
 const ROUTE_TIMEOUT_SECONDS = 20;
 
@@ -75,12 +79,11 @@ export function createFunctions(options: FunctionsOptions) {
   };
   onDeployed(bundles);
   const warned = new Set<string>();
-  const warnOfOpenRequest = (functionName: string, { shownAs }: AppFunction, request: string) => {
+  const warnOfOpenRequest = (functionName: string, definition: AppFunction, request: string) => {
     if (warned.has(functionName)) return;
     warned.add(functionName);
-    const name = shownAs ? `subscriber ${shownAs}` : functionName.replace("-", " ");
     onProblem(
-      `Warning: the ${name} has returned while an HTTP request was still open (${request}). Lambda freezes a function when it returns, so on AWS that request may never finish. Await each call, or abort it. Use for…of or Promise.all instead of forEach.`,
+      `Warning: the ${toLabel(functionName, definition)} has returned while an HTTP request was still open (${request}). Lambda freezes a function when it returns, so on AWS that request may never finish. Await each call, or abort it. Use for…of or Promise.all instead of forEach.`,
     );
   };
   const createFunctionWorker = (
@@ -90,10 +93,13 @@ export function createFunctions(options: FunctionsOptions) {
   ) =>
     createWorker({
       ...workerOptions,
+      label: toLabel(functionName, definition),
       handler: definition.export,
       runtime: definition.runtime,
       environment: {
         ...buildAwsVariables(aws.gateway.endpointFor(workerOptions.name), app),
+        // SST's error for a missing link has this name. As on Lambda, all instances have the same.
+        AWS_LAMBDA_FUNCTION_NAME: definition.shownAs ?? toDeclaredName(functionName),
         ...environment,
         ...Object.assign({}, ...(definition.linkedComponents ?? []).map((name) => links[name])),
         // Saves a third of the time of each later start.

@@ -37,8 +37,8 @@ globalThis.Date = new Proxy(Date, {
   get: (date, name) => (name === "now" ? now : Reflect.get(date, name)),
 });
 
-// With a log level, Lambda's runtime writes each call of `console`, and an uncaught error, as JSON
-// with its level. Other output has no level, and counts as INFO.
+// With a log level, Lambda's runtime writes each call of `console` as JSON with its level. Other
+// output has no level, and counts as INFO.
 // https://github.com/aws/aws-lambda-nodejs-runtime-interface-client/blob/main/src/LogPatch.js
 if (process.env.AWS_LAMBDA_LOG_LEVEL) {
   const methods = ["trace", "debug", "log", "info", "warn", "error", "fatal"];
@@ -49,11 +49,15 @@ if (process.env.AWS_LAMBDA_LOG_LEVEL) {
       process.stdout.write(`${JSON.stringify(line)}\n`);
     };
   }
-  process.on("uncaughtException", (error) => {
-    globalThis.console.error(error);
-    process.exit(1);
-  });
 }
+
+// Lambda's runtime also reports the error and exits. Node would print its line of the minified bundle,
+// which is thousands of characters long.
+process.on("uncaughtException", async (error, origin) => {
+  const isRejection = origin === "unhandledRejection";
+  await report({ kind: "uncaught", error: toHandlerError(error), isRejection });
+  process.exit(1);
+});
 
 // https://docs.aws.amazon.com/lambda/latest/dg/config-rs-write-functions.html
 if (modes.includes("streaming")) {
@@ -87,9 +91,13 @@ async function loadHandler() {
   const [, name = ""] = process.env._HANDLER.split(".");
   try {
     const loaded = await import(pathToFileURL(bundleFile).href);
-    const { [name]: handler } = bundleFile.endsWith(".cjs") ? loaded.default : loaded;
+    const exported = bundleFile.endsWith(".cjs") ? loaded.default : loaded;
+    const { [name]: handler } = exported;
     if (typeof handler !== "function") {
-      throw createRuntimeError("HandlerNotFound", `${name} is undefined or not exported`);
+      throw createRuntimeError(
+        "HandlerNotFound",
+        `${name} is undefined or not exported. Its file exports ${Object.keys(exported).join(", ") || "nothing"}`,
+      );
     }
     if (handler.length >= 3 && refusesCallbacks()) {
       throw createRuntimeError(

@@ -8,7 +8,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { backoffMilliseconds } from "@todoke/core/base/time";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import { spawnOwn } from "../base/own-process.ts";
-import { UsageError } from "../base/usage-error.ts";
+import { messageOf, UsageError } from "../base/usage-error.ts";
 import { isGiveUp, passesLogLevel } from "./function-log.ts";
 
 const RUNTIME_FILE = "lambda-runtime.mjs";
@@ -16,6 +16,8 @@ const RUNTIME_FILE = "lambda-runtime.mjs";
 /** What a function is deployed with. */
 export interface WorkerOptions {
   readonly name: string;
+  /** The function as the user knows it, such as "subscriber Mail". @default name */
+  readonly label?: string;
   readonly bundle: string;
   /** What the bundle exports it as. @default "handler" */
   readonly handler?: string | undefined;
@@ -67,20 +69,23 @@ export function describeError({ errorType, errorMessage, stackTrace }: HandlerEr
 export class InitFailed extends UsageError {
   override readonly name = "InitFailed";
 
-  constructor(functionName: string, error: HandlerError) {
+  constructor({ name, label = name }: Pick<WorkerOptions, "name" | "label">, error: HandlerError) {
     const { errorType, errorMessage } = error;
     const [, missing] = /"(.+?)" is not linked/.exec(errorMessage) ?? [];
-    const [, subscriber] = /^subscriber-(.+)-\d+$/.exec(functionName) ?? [];
-    const remedy =
-      subscriber && missing?.endsWith("Inbox")
-        ? `Its own inbox is Resource.${subscriber}Inbox.`
-        : "Add it to this function's `tables` or `link`.";
-    const advice = missing === undefined ? "" : `. ${remedy}`;
-    super(
-      `The ${functionName.replace(/-\d+$/, "")} does not start. ${describeError(error)}${advice}`,
-      { cause: { errorType, errorMessage } },
-    );
+    const advice = missing === undefined ? "" : `. ${describeLinkFix(name, missing)}`;
+    super(`The ${label} does not start. ${describeError(error)}${advice}`, {
+      cause: { errorType, errorMessage },
+    });
   }
+}
+
+function describeLinkFix(processName: string, missingLink: string): string {
+  const [, subscriber] = /^subscriber-(.+)-\d+$/.exec(processName) ?? [];
+  if (subscriber && missingLink.endsWith("Inbox"))
+    return `Its own inbox is Resource.${subscriber}Inbox.`;
+  return processName.startsWith("route-")
+    ? "Add it to this function's `link`."
+    : "Add it to this function's `tables` or `link`.";
 }
 
 /** `kill()` ended an environment before it was ready. That is no fault of the function. */
@@ -116,6 +121,8 @@ export type Report =
   | { readonly kind: "ready" }
   | { readonly kind: "open-request"; readonly request: string }
   | { readonly kind: "init-failed"; readonly error: HandlerError }
+  /** An error that no code has caught. The process ends after this report. */
+  | { readonly kind: "uncaught"; readonly error: HandlerError; readonly isRejection: boolean }
   /** The child serialises the result, because that can fail in Lambda's runtime too. */
   | { readonly kind: "returned"; readonly json: string; readonly cpuMicroseconds: number }
   | { readonly kind: "threw"; readonly error: HandlerError; readonly cpuMicroseconds: number };
@@ -133,6 +140,7 @@ export function createWorker(options: WorkerOptions): Worker {
   const ready = Promise.withResolvers<void>();
   // `start()` reports the rejection. It can also happen after `start()` has returned.
   ready.promise.catch(() => {});
+  let isReady = false;
   let child: ChildProcess | undefined;
   let ending: "killed" | "timed-out" | "stopped" | undefined;
   let pendingOutcome: PromiseWithResolvers<InvocationOutcome> | undefined;
@@ -145,7 +153,7 @@ export function createWorker(options: WorkerOptions): Worker {
     else ended.resolve();
   };
   const fail = (errorType: string, errorMessage: string) => {
-    ready.reject(new InitFailed(name, { errorType, errorMessage, stackTrace: [] }));
+    ready.reject(new InitFailed(options, { errorType, errorMessage, stackTrace: [] }));
   };
   /**
    * An open request is not reported if the invocation has failed. After `GiveUp`, only the log
@@ -155,9 +163,19 @@ export function createWorker(options: WorkerOptions): Worker {
   const reportOpenRequest = (request: string, logged: readonly string[]) => {
     if (!logged.some(isGiveUp)) options.onOpenRequest?.(request);
   };
+  const onUncaught = (error: HandlerError, isRejection: boolean) => {
+    if (!isReady) return ready.reject(new InitFailed(options, error));
+    const heading = isRejection ? "Unhandled Promise Rejection" : "Uncaught Exception";
+    onLog(`${heading}: ${describeError(error)}`);
+    // Its invocation has failed, even if it answers before the process has ended.
+    ending ??= "killed";
+  };
   const onReport = (report: Report) => {
-    if (report.kind === "ready") ready.resolve();
-    else if (report.kind === "init-failed") ready.reject(new InitFailed(name, report.error));
+    if (report.kind === "ready") {
+      isReady = true;
+      ready.resolve();
+    } else if (report.kind === "init-failed") ready.reject(new InitFailed(options, report.error));
+    else if (report.kind === "uncaught") onUncaught(report.error, report.isRejection);
     else if (report.kind === "open-request") setImmediate(reportOpenRequest, report.request, lines);
     // Ignore an answer that raced with `kill()`, which guarantees a crash.
     else if (ending !== undefined) return;
@@ -179,13 +197,18 @@ export function createWorker(options: WorkerOptions): Worker {
           lines.push(line);
           onLog(line);
         });
+        // The exit can be seen before the channel's last report, which has the cause of a failed start.
+        const disconnected = new Promise((resolve) => child?.once("disconnect", resolve));
         // Not "close", which never fires if the parent has closed the channel first.
         child.once("exit", () => {
           const timedOut = ending === "timed-out";
           ending ??= "stopped";
           pendingOutcome?.resolve({ kind: timedOut ? "timed-out" : "crashed" });
           if (ending === "killed") ready.reject(new StartInterrupted(`${name} was killed`));
-          else fail("Runtime.ExitError", "its process ended before it was ready");
+          else
+            void disconnected.then(() =>
+              fail("Runtime.ExitError", "its process ended before it was ready"),
+            );
           ended.resolve();
         });
       }
@@ -327,6 +350,8 @@ const IDLE_MILLISECONDS = 5_000;
 
 const RETRY = { baseMilliseconds: 100, capMilliseconds: 5_000 };
 
+const describeFailedStart = (error: unknown): string => `Warning: ${messageOf(error)}`;
+
 export function createPool(options: PoolOptions) {
   const { size, spare = 0, staysWarm = false, create, onProblem = () => {} } = options;
   const stopping = new AbortController();
@@ -397,7 +422,7 @@ export function createPool(options: PoolOptions) {
         if (stopping.signal.aborted) break;
         if (error instanceof StartInterrupted) continue;
         failedStarts = [...failedStarts.slice(-9), error];
-        onProblem(String(error), error);
+        onProblem(describeFailedStart(error), error);
         for (const invocation of directInvocations) invocation.abort(error);
         const pause = backoffMilliseconds(RETRY, failures, Math.random);
         await wait(pause, undefined, { signal: stopping.signal }).catch(() => {});
@@ -436,6 +461,14 @@ export function createPool(options: PoolOptions) {
     },
     /** Starts the first environment. @throws InitFailed */
     warm: startWorker,
+    /** Starts an environment if none runs, without invoking it. A failure goes to `report`. */
+    async checkStart(report = onProblem): Promise<void> {
+      if (stopping.signal.aborted || [...workers].some(({ hasEnded }) => !hasEnded)) return;
+      await startWorker().catch((error: unknown) => {
+        if (!stopping.signal.aborted && !(error instanceof StartInterrupted))
+          report(describeFailedStart(error), error);
+      });
+    },
     /**
      * Reserves a ready environment. A failed start is retried with backoff while a caller waits.
      * @throws the signal's reason if it is aborted first, or Error if the pool is stopped

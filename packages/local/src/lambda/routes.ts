@@ -1,5 +1,5 @@
-// Serves the app's functions that have a URL. Each is bundled and started by its first request, so
-// it costs the start no time, and cannot make it fail.
+// Serves the app's functions that have a URL. Each is bundled and started by its first request or by
+// `check`, so it costs the start no time, and cannot make it fail.
 import { statSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { buffer } from "node:stream/consumers";
@@ -22,6 +22,8 @@ const FIRST_PORT = 4_690;
 /** Lambda's limit for an event, and for a result. */
 const MAX_PAYLOAD_BYTES = 6 * 1024 * 1024;
 
+type OnProblem = (problem: string, error?: unknown) => void;
+
 /** What a route needs of the running system. */
 export interface RouteHost {
   readonly concurrency: number;
@@ -40,17 +42,19 @@ export interface RouteHost {
  */
 export async function openRoutes(
   routes: Readonly<Record<string, Route>>,
-  onProblem: (problem: string) => void,
+  onProblem: OnProblem,
   firstPort?: number,
 ) {
   const host = Promise.withResolvers<RouteHost>();
   const urls: Record<string, string> = {};
   const stops: (() => Promise<unknown>)[] = [];
+  const runners: RouteRunner[] = [];
   const stop = async () => {
     for (const stopPart of stops.splice(0)) await stopPart();
   };
   for (const [index, [name, route]] of Object.entries(routes).entries()) {
-    const runner = createRouteRunner(name);
+    const runner = createRouteRunner(name, onProblem);
+    runners.push(runner);
     const server = createServer(async (request, response) => {
       const system = await host.promise;
       await respond(name, route, request, response, system, runner);
@@ -74,6 +78,10 @@ export async function openRoutes(
     urls,
     /** Requests wait until this is called. */
     serve: host.resolve,
+    /** One at a time, so that an app with many routes leaves the machine to its first events. */
+    async check() {
+      for (const runner of runners) await runner.check(await host.promise);
+    },
     stop,
   };
 }
@@ -87,7 +95,7 @@ interface Version {
 }
 
 /** The processes of a route. A request after a save gets new ones, and running requests finish. */
-function createRouteRunner(name: string) {
+function createRouteRunner(name: string, onProblem: OnProblem) {
   let latest: Promise<Version | undefined> = Promise.resolve(undefined);
   const pools = new Set<Pool>();
   let isStopped = false;
@@ -112,12 +120,24 @@ function createRouteRunner(name: string) {
     const isCurrent = () => !isSavedDuringBuild && readChangeTimes().join() === times.join();
     return { pool, isCurrent, running: new Set() };
   };
+  const loadLatest = (host: RouteHost) => {
+    const loading = latest.then((previous) => load(previous, host));
+    latest = loading.catch(() => undefined);
+    return loading;
+  };
   return {
+    /** Warns if the function cannot be bundled or started. */
+    async check(host: RouteHost) {
+      if (isStopped) return;
+      const version = await loadLatest(host).catch((error: unknown) => {
+        if (!isStopped)
+          onProblem(`Warning: The route ${name} cannot be bundled. ${messageOf(error)}`);
+      });
+      await version?.pool.checkStart(onProblem);
+    },
     /** @throws if the function cannot be bundled or started. The next request tries again. */
     async invoke(event: object, host: RouteHost) {
-      const loading = latest.then((previous) => load(previous, host));
-      latest = loading.catch(() => undefined);
-      const { pool, running } = await loading;
+      const { pool, running } = await loadLatest(host);
       const invocation = pool.invoke(event);
       running.add(invocation);
       return invocation.finally(() => running.delete(invocation));

@@ -315,17 +315,14 @@ async function startFunctions(
       for (const reader of readers) shortenWaits(aws, reader, seconds);
     },
     /**
-     * Starts each of these subscribers that is not running. A function reports its handlers when it
-     * starts, and warns of those that its types lack. If SNS drops all that the user sends, no
-     * notification would start it.
+     * Starts each of these subscribers that is not running, and warns if one cannot start. A function
+     * reports its handlers when it starts, and warns of those that its types lack. If SNS drops all
+     * that the user sends, no notification would start it.
      */
     async checkHandlers(wanted: readonly string[] = Object.keys(subscribers)): Promise<void> {
       if (wanted.length === 0) return;
-      const idle = [functionNames.consumer, ...wanted.map(toSubscriberFunctionName)]
-        .flatMap((functionName) => pools.get(functionName) ?? [])
-        .filter((pool) => pool.workers.every(({ hasEnded }) => hasEnded));
-      // A failed start is reported with the first message.
-      await Promise.allSettled(idle.map((pool) => pool.warm()));
+      const names = [functionNames.consumer, ...wanted.map(toSubscriberFunctionName)];
+      await Promise.all(names.map((functionName) => pools.get(functionName)?.checkStart()));
     },
   };
 }

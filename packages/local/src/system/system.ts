@@ -4,7 +4,6 @@
 //
 // The `App` is also its own first component. `owners` says which components have the tables and
 // queues without a component's name in their names (see base/names.ts).
-import { relative } from "node:path";
 import { limits } from "@todoke/core/base/limits";
 import { ownTables, subscriberInbox, type Tables } from "@todoke/core/dynamodb/tables";
 import {
@@ -41,7 +40,6 @@ import {
   createFunctions,
   type Functions,
   toRouteFunctionName,
-  toSubscriberFunctionName,
 } from "../lambda/functions.ts";
 import { openRoutes } from "../lambda/routes.ts";
 import { findSpelledTableNames } from "../lambda/table-names.ts";
@@ -100,6 +98,8 @@ export interface System extends LocalAws, RunningComponent {
   deploy(): Promise<void>;
   /** The URL of each route, by name. */
   readonly routes: Readonly<Record<string, string>>;
+  /** Loads one route after the other, and warns of each that fails. It calls none. */
+  checkRoutes(): Promise<void>;
   /** The number of calls of `kill`. */
   readonly killed: number;
   /** Adds a line to `functions.log`. */
@@ -165,7 +165,6 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   });
   const warnOfTableNames = watchTableNames(app, onProblem);
   warnOfTableNames(bundles);
-  warnOfMissingExports(app, bundles, onProblem);
 
   const routes = own(await openRoutes(app.routes ?? {}, onProblem, settings.routePort));
   const postgres = await startDatabase(starting, collectSources(routes.urls, prepared), bundles);
@@ -224,6 +223,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
       for (const { passTime } of running) passTime(seconds);
     },
     routes: routes.urls,
+    checkRoutes: routes.check,
     cloudWatch,
     deploy: functions.deploy,
     log: log.write,
@@ -523,23 +523,6 @@ function watchTableNames({ generatedNames = [] }: App, onProblem: (problem: stri
       warned.add(warning);
     }
   };
-}
-
-/**
- * Warns at the start, because a subscriber's failed start is otherwise reported only with its first
- * notification.
- */
-function warnOfMissingExports(app: App, bundles: Bundles, onProblem: (problem: string) => void) {
-  const subscribers = listComponents(app).flatMap((component) =>
-    Object.entries(component.subscribers),
-  );
-  for (const [name, { module, export: handler = "handler" }] of subscribers) {
-    const { exports = [] } = bundles[toSubscriberFunctionName(name)] ?? {};
-    if (exports.length === 0 || exports.includes(handler)) continue;
-    onProblem(
-      `Warning: the subscriber ${name} needs the export ${handler}, and ${relative(".", module)} has only ${exports.join(", ")}`,
-    );
-  }
 }
 
 const withSources = (app: App, sources: Sources): App =>

@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { ChildProcess, execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
@@ -142,10 +142,48 @@ describe("an execution environment", () => {
 
   test.each([
     ["throws", 'throw new Error("no table")', "Error: no table"],
-    ["has no handler", "export const handle = 1", "Runtime.HandlerNotFound"],
+    ["has no handler", "export const handle = 1", /Runtime.HandlerNotFound.*exports handle$/],
+    [
+      "rejects a promise while it loads",
+      'Promise.reject(new Error("no key")); await new Promise((end) => setTimeout(end, 5_000))',
+      "Error: no key",
+    ],
     ["ends its process", "process.exit(3)", "its process ended before it was ready"],
   ])("does not start if the module %s", async (_, source, why) => {
     await expect(workerOf(source).worker.start()).rejects.toThrow(why);
+  });
+
+  test("reports the error of its start, even if the parent sees its exit first", async () => {
+    // The order of the two depends on the machine, so this puts the exit first.
+    const { emit } = ChildProcess.prototype;
+    const held: unknown[][] = [];
+    const spy = vi.spyOn(ChildProcess.prototype, "emit");
+    onTestFinished(() => spy.mockRestore());
+    spy.mockImplementation(function (this: ChildProcess, ...event: unknown[]) {
+      if (event[0] === "message" || event[0] === "disconnect") {
+        if (this.exitCode !== null) return Reflect.apply(emit, this, event);
+        return held.push(event) > 0;
+      }
+      const result = Reflect.apply(emit, this, event);
+      if (event[0] === "exit") for (const late of held.splice(0)) Reflect.apply(emit, this, late);
+      return result;
+    });
+    const { worker } = workerOf('throw new Error("no table")');
+    await expect(worker.start()).rejects.toThrow("Error: no table");
+  });
+
+  test.each([
+    ["Unhandled Promise Rejection", 'Promise.reject(new RangeError("late"))'],
+    ["Uncaught Exception", 'setImmediate(() => { throw new RangeError("late"); })'],
+  ])("%s ends it, with one short line", async (heading, code) => {
+    const { worker, log } = workerOf(
+      `const long = "${"x".repeat(9_000)}"; export const handler = async () => { ${code}; await new Promise(setImmediate); }`,
+    );
+    await worker.start();
+    expect(await worker.invoke({})).toEqual({ kind: "crashed" });
+    await expect
+      .poll(() => log)
+      .toEqual([expect.stringMatching(`^${heading}: RangeError: late \\(at .*\\d.mjs:1\\)$`)]);
   });
 
   test("does not outlive its parent", async () => {
@@ -234,6 +272,24 @@ describe("a pool", () => {
     await sweeper.run();
     await vi.advanceTimersByTimeAsync(60_000);
     expect(await sweeper.run()).toMatchObject({ kind: "returned", value: 2 });
+  });
+
+  test("a check warns of a failed start, but not of one that was interrupted", async () => {
+    const broken = poolOf('throw new Error("no key")');
+    await broken.pool.checkStart();
+    expect(broken.onProblem.mock.calls).toEqual([
+      [
+        expect.stringMatching(/^Warning: The consumer does not start. Error: no key/),
+        expect.any(InitFailed),
+      ],
+    ]);
+
+    const { pool, onProblem } = poolOf("await new Promise(() => {})");
+    const killed = pool.checkStart();
+    pool.workers[0]?.kill();
+    await killed;
+    await Promise.all([pool.checkStart(), pool.stop()]);
+    expect(onProblem).not.toHaveBeenCalled();
   });
 
   test("retries a failed start while a caller waits", async () => {
