@@ -30,3 +30,17 @@ test.each([
     expect.stringMatching(result),
   ]);
 });
+
+test.each([
+  ["supplier/1", "supplier.shipment.arrived", true],
+  ["supplier/1", "supplier.shipment.lost", false],
+  ["1", "supplier.shipment.arrived", false],
+  ["carrier/1", "supplier.shipment.arrived", false],
+])("an event with the id %s and the type %s is told of the prefix: %s", (id, type, isTold) => {
+  const [result] = resultsOf({ type: "shipment.arrived" }, { id, type, data: {} });
+  expect(result).toContain(
+    isTold
+      ? 'unknown_type: "supplier.shipment.arrived" is not registered, but "shipment.arrived" is. A webhook adds its name'
+      : `unknown_type: "${type}" is not registered. If it is for another component`,
+  );
+});

@@ -60,7 +60,7 @@ export function findEventType(run: Run): EventType | EventContent {
   return {
     ...refuseEvent(
       "unknown_type",
-      describeUnknownType(typeName, typeName === stated, registry),
+      describeUnknownType(typeName, typeName === stated, message, registry),
       run,
     ),
     facts,
@@ -133,6 +133,7 @@ function findAcceptedUndecoded(
 function describeUnknownType(
   type: string | undefined,
   isStated: boolean,
+  message: Message,
   registry: Registry,
 ): string {
   const registered = `Registered types: ${registry.types.join(", ") || "none"}`;
@@ -142,10 +143,26 @@ function describeUnknownType(
     const cause = registry.typeOf ? "typeOf() returned none" : "the consumer has no typeOf()";
     return `The message states no event type, and ${cause}. Return its type from typeOf(). ${registered}`;
   }
+  const unprefixed = isStated ? removeWebhookPrefix(type, message) : undefined;
+  if (unprefixed !== undefined && registry.find(unprefixed))
+    return `"${printable(type, 100)}" is not registered, but "${unprefixed}" is. A webhook adds its name to each type, so define the type with that prefix. ${registered}`;
   const advice = isStated
     ? "If that value is not the event type, return the type from overrideType()."
     : "The type came from typeOf() or overrideType().";
   return `"${printable(type, 100)}" is not registered. ${WHOSE_TYPE} ${advice} ${registered}`;
+}
+
+/**
+ * A webhook's name begins both the id and the type of its events: `stripe/evt_1` and
+ * `stripe.invoice.paid`.
+ *
+ * @returns the provider's own type, or undefined for an event without such a name
+ */
+function removeWebhookPrefix(type: string, { id = "" }: Message): string | undefined {
+  const [, name] = /^([^/]+)\//.exec(id) ?? [];
+  return name !== undefined && type.startsWith(`${name}.`)
+    ? type.slice(name.length + 1)
+    : undefined;
 }
 
 /** The consumer does not know the types of other components, so it cannot tell the cases apart. */
