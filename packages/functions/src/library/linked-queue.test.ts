@@ -23,3 +23,7 @@ test("does not guess", () => {
 test.each([undefined, "Orders"])("tells a definition what to use instead, if to is %s", (to) => {
   expect(() => requireLinkedQueueUrl(others, to)).toThrow(/definition.*notify.*from a subscriber/);
 });
+
+test.each([undefined, "Orders"])("says how to test a route, if to is %s", (to) => {
+  expect(() => requireLinkedQueueUrl(others, to)).toThrow(/To test a route.*npx todoke exec --/);
+});

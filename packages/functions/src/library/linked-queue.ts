@@ -37,6 +37,9 @@ export const findComponentOfQueue = (links: object, queueUrl: string): string | 
 const IN_DEFINITION =
   "A definition cannot send to its own component: use notify, and send from a subscriber.";
 
+const IN_TEST =
+  "A test has no links. To test a route, run npx todoke start, and run the test with npx todoke exec -- COMMAND";
+
 /**
  * Finds the event queue of a linked component.
  *
@@ -54,7 +57,7 @@ export function requireLinkedQueueUrl(links: object, to: string | undefined): st
   }
   throw new SendRefused(
     to === undefined
-      ? `No Todoke component is linked to this function. ${IN_DEFINITION} In a subscriber, use the send of the handler's second argument. In any other function, add the component to its link`
-      : `The component ${to} is not linked to this function. ${IN_DEFINITION} Otherwise, add the component to the function's link. Linked components: ${names || "none"}`,
+      ? `No Todoke component is linked to this function. ${IN_DEFINITION} In a subscriber, use the send of the handler's second argument. In any other function, add the component to its link. ${IN_TEST}`
+      : `The component ${to} is not linked to this function. ${IN_DEFINITION} Otherwise, add the component to the function's link. Linked components: ${names || "none"}. ${IN_TEST}`,
   );
 }
