@@ -33,6 +33,8 @@ async function answerAsLambda(
   const { pathname, searchParams } = new URL(request.url ?? "", "http://127.0.0.1");
   const [, , kind, id = "", action] = pathname.split("/").map(decodeURIComponent);
   if (kind === "event-source-mappings") {
+    // A list can have several pages, so this one has its mappings on the second.
+    if (!searchParams.has("Marker")) return { body: { EventSourceMappings: [], NextMarker: "2" } };
     const EventSourceMappings = ofType(resources, "lambda/eventSourceMapping:EventSourceMapping")
       .map(inputsOf)
       .filter(({ eventSourceArn }) => eventSourceArn === searchParams.get("EventSourceArn"))

@@ -12,12 +12,13 @@ import type { CallOptions, NamedTable } from "./requests.ts";
 export async function queryAll(
   input: QueryCommandInput,
   dynamodb: DynamoDBClient,
+  options: CallOptions = {},
 ): Promise<{ readonly items: Item[]; readonly count: number }> {
   const items: Item[] = [];
   let count = 0;
   let ExclusiveStartKey: Item | undefined;
   do {
-    const page = await dynamodb.send(new QueryCommand({ ...input, ExclusiveStartKey }));
+    const page = await dynamodb.send(new QueryCommand({ ...input, ExclusiveStartKey }), options);
     items.push(...(page.Items ?? []));
     count += page.Count ?? 0;
     ExclusiveStartKey = page.LastEvaluatedKey;

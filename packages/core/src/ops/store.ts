@@ -162,8 +162,10 @@ export async function queryOpsRows<Columns>(
 export async function queryAllOpsRows<Columns>(
   kind: OpsKind<Columns>,
   table: OpsTable,
+  { isConsistent = true, ...options }: GetOptions = {},
 ): Promise<Stored<Columns>[]> {
-  const { items } = await queryAll(buildOpsQuery(kind, table), table.dynamodb);
+  const query = { ...buildOpsQuery(kind, table), ConsistentRead: isConsistent };
+  const { items } = await queryAll(query, table.dynamodb, options);
   return items.map((item) => parseOpsItem(kind, item));
 }
 

@@ -7,7 +7,6 @@ import {
   getOpsRow,
   putOpsItem,
   queryAllOpsRows,
-  queryOpsRows,
   toOpsItem,
   toOpsKey,
 } from "./store.ts";
@@ -18,7 +17,7 @@ export const listSubscriberInboxes = async (
   table: OpsTable,
   options?: GetOptions,
 ): Promise<string[]> =>
-  (await queryOpsRows(kinds.subscriberInbox, table, options)).rows.map(({ id }) => id);
+  (await queryAllOpsRows(kinds.subscriberInbox, table, options)).map(({ id }) => id);
 
 /** Stores these inboxes, and removes all others. It is for the local system, which has no deploy. */
 export async function setSubscriberInboxes(

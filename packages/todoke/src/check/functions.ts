@@ -5,7 +5,7 @@ import {
   GetFunctionConcurrencyCommand,
   GetFunctionConfigurationCommand,
   type LambdaClient,
-  ListEventSourceMappingsCommand,
+  paginateListEventSourceMappings,
 } from "@aws-sdk/client-lambda";
 import { limits } from "@todoke/core/base/limits";
 import { areMetricsOff } from "@todoke/core/telemetry/metrics";
@@ -36,12 +36,13 @@ const isEnabled = ({ State = "" }: EventSourceMappingConfiguration) =>
   !["Disabling", "Disabled", "Deleting"].includes(State);
 
 export async function readQueueReader(queue: Queue, lambda: LambdaClient): Promise<QueueReader> {
-  const { EventSourceMappings = [] } = await lambda.send(
-    new ListEventSourceMappingsCommand({ EventSourceArn: queue.arn }),
+  const pages = await Array.fromAsync(
+    paginateListEventSourceMappings({ client: lambda }, { EventSourceArn: queue.arn }),
   );
-  const mappings = EventSourceMappings.filter(({ State }) => State !== "Deleting").toSorted(
-    (a, b) => Number(isEnabled(b)) - Number(isEnabled(a)),
-  );
+  const mappings = pages
+    .flatMap((page) => page.EventSourceMappings ?? [])
+    .filter(({ State }) => State !== "Deleting")
+    .toSorted((a, b) => Number(isEnabled(b)) - Number(isEnabled(a)));
   const arn = mappings[0]?.FunctionArn;
   const mapped = arn === undefined ? undefined : await readFunction(arn, lambda);
   const functionName = mapped?.Environment?.Variables?.TODOKE_RELAY_TO ?? mapped?.FunctionName;
