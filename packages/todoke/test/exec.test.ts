@@ -75,6 +75,7 @@ const configuration = `export default $config({
     const keys = { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } };
     const shop = new Todoke("Shop", { consumer: "src/events.handler" });
     new Todoke("Other", { consumer: "src/events.handler" });
+    new sst.aws.Function("SendTimers", { handler: "src/events.handler" });
     new sst.aws.Nextjs("Site", { link: [
       shop, new sst.Secret("Stripe"), new sst.Secret("Greeting"), new sst.aws.Bucket("Uploads"),
       new sst.aws.Dynamo("Sessions", keys), new sst.aws.Dynamo("Ops", keys), new sst.aws.Postgres("Database"),

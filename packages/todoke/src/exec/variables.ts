@@ -78,11 +78,16 @@ export async function prepareLocalVariables(
   const connected = url === undefined ? filled : withDatabaseUrl(url, filled);
 
   // `late` has the late values that could not be filled in. Many of SST's components, such as a
-  // Cron, have no link on AWS, so their values need no warning.
-  const withoutLink = links
-    .filter(({ type }) => /^sst\.(?!sst\.)/.test(type) && !findLinkProperties(type))
+  // Cron, have no link on AWS, so their values need no warning. Nor does a function without a URL,
+  // such as a cron's: the command could only invoke it, and that call fails with its own message.
+  const withoutWarning = links
+    .filter(({ type, args }) =>
+      type === "sst.aws.Function"
+        ? args !== undefined && !args.url
+        : /^sst\.(?!sst\.)/.test(type) && !findLinkProperties(type),
+    )
     .map(({ name }) => LINK_PREFIX + name);
-  const late = connected.late.filter(({ variable }) => !withoutLink.includes(variable));
+  const late = connected.late.filter(({ variable }) => !withoutWarning.includes(variable));
   const lateWarning = describeLateValues([{ late }]);
   if (lateWarning) warn(lateWarning);
 
