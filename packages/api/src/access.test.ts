@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { exportJWK, exportSPKI, generateKeyPair, type JWTHeaderParameters, SignJWT } from "jose";
@@ -107,6 +108,13 @@ describe("JWT", () => {
       .sign(key);
   const show = (token: string, access = accessWith()) =>
     ask(access, { authorization: `Bearer ${token}` });
+
+  test("leave no connection to the issuer open, because Lambda may purge it", async () => {
+    const arrived = once(server, "request");
+    await show(await sign({}));
+    const [, response] = await arrived;
+    expect(response.shouldKeepAlive).toBe(false);
+  });
 
   test("get the highest role in the configured claim", async () => {
     expect(await show(await sign({}))).toEqual({ name: "hanako", role: "operator" });

@@ -169,7 +169,12 @@ type JwtSettings = z.infer<typeof JwtSettings>;
 /** Follows https://www.rfc-editor.org/rfc/rfc8725: the token never chooses how it is verified. */
 function createJwtAccess(settings: JwtSettings, clock: Clock): Access {
   const { jwksUrl, issuer, audience, algorithms } = settings;
-  const keys = createRemoteJWKSet(new URL(jwksUrl), { timeoutDuration: 3_000 });
+  const keys = createRemoteJWKSet(new URL(jwksUrl), {
+    timeoutDuration: 3_000,
+    // The keys are fetched rarely. A connection that stays open could be purged while Lambda
+    // freezes the process, and the next fetch would fail on it.
+    headers: { connection: "close" },
+  });
   return {
     mode: "jwt",
     async authenticate(headers) {

@@ -11,7 +11,9 @@ export const SLACK_TIMEOUT_MILLISECONDS = 5_000;
 export async function postToWebhook(webhook: string, message: object): Promise<Response> {
   const request = fetch(webhook, {
     method: "POST",
-    headers: { "content-type": "application/json" },
+    // `fetch` ends an idle connection with a timer, which does not run while Lambda freezes the
+    // process. So the next post could get a connection that Lambda has purged.
+    headers: { "content-type": "application/json", connection: "close" },
     body: JSON.stringify(message),
     redirect: "error",
     signal: AbortSignal.timeout(SLACK_TIMEOUT_MILLISECONDS),

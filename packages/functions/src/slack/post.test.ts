@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import { inspect } from "node:util";
@@ -40,6 +41,14 @@ test("posts subject and body, escapes mentions, and shortens a long body", async
     "*&lt;!channel&gt; &amp; co*\n```&lt;https://example.com|click&gt;```",
     `*Long*\n\`\`\`${"x".repeat(2_999)}\u{fffd}…\`\`\``,
   ]);
+});
+
+test("leaves no connection open, because Lambda may purge it before the next post", async () => {
+  const arrived = once(server, "request");
+  await postTo(webhook, notification("S", "payload"));
+  const [, response] = await arrived;
+  expect(posts.splice(0)).toHaveLength(1);
+  expect(response.shouldKeepAlive).toBe(false);
 });
 
 test.each([302, 404, 500])("throws when Slack answers %i, so that SQS redelivers", async (code) => {
