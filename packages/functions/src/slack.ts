@@ -2,6 +2,7 @@ import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { sleep, type TimeLeft } from "@todoke/core/base/time";
 import { Resource } from "sst";
 import { createSubscriber } from "./library/create-subscriber.ts";
+import { withIdleLimit } from "./library/idle-connections.ts";
 import { createPace } from "./slack/pace.ts";
 import { postTo } from "./slack/post.ts";
 
@@ -15,7 +16,7 @@ declare module "sst" {
 
 const inbox = Resource.SlackInbox.name;
 const pace = createPace({
-  dynamodb: new DynamoDBClient(),
+  dynamodb: withIdleLimit(new DynamoDBClient()),
   tableName: inbox,
   clock: Date.now,
   sleep,

@@ -1,6 +1,7 @@
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import type { ConsumerFunction } from "@todoke/operations/base/context";
 import { Resource } from "sst";
+import { withIdleLimit } from "./idle-connections.ts";
 
 /**
  * The consumer's Lambda function, and a client with which the API and the sweeper call it. It is
@@ -8,5 +9,5 @@ import { Resource } from "sst";
  */
 export const consumer: ConsumerFunction | undefined =
   "TodokeConsumer" in Resource
-    ? { ...Resource.TodokeConsumer, lambda: new LambdaClient() }
+    ? { ...Resource.TodokeConsumer, lambda: withIdleLimit(new LambdaClient()) }
     : undefined;

@@ -43,6 +43,7 @@ import {
   listCreatedSubscribers,
   registerSubscriber,
 } from "./created-subscribers.ts";
+import { withIdleLimit } from "./idle-connections.ts";
 import { measureInvocationTime } from "./live-clock.ts";
 import {
   createEventWarningLogger,
@@ -131,7 +132,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
   const { name, inbox: tableName } = (nameFromSubscribe ?? options) as SubscriberName;
   const lacksSubscribe = isUnnamed(options) && nameFromSubscribe === undefined;
   registerSubscriber({ name, inbox: tableName, on });
-  const dynamodb = new DynamoDBClient();
+  const dynamodb = withIdleLimit(new DynamoDBClient());
   const warn = createWarningLogger(name ?? "subscriber");
   for (const warning of warnings) warn(warning);
   for (const type of listHandledTypes(on) ?? [])

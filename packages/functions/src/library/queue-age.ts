@@ -1,5 +1,6 @@
 import { CloudWatchClient, GetMetricStatisticsCommand } from "@aws-sdk/client-cloudwatch";
 import type { OldestMessage } from "@todoke/operations/base/context";
+import { withIdleLimit } from "./idle-connections.ts";
 
 /** CloudWatch gets one value per queue and minute, a few minutes late, and charges for each call. */
 const CACHE_MILLISECONDS = 60_000;
@@ -13,7 +14,7 @@ const TIMEOUT_MILLISECONDS = 2_000;
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-available-cloudwatch-metrics.html
  */
 export function createQueueAge(): (queueUrl: string) => Promise<OldestMessage | undefined> {
-  const cloudwatch = new CloudWatchClient();
+  const cloudwatch = withIdleLimit(new CloudWatchClient());
   const cache = new Map<string, { until: number; oldest: Promise<OldestMessage | undefined> }>();
   const fetchOldest = async (queueUrl: string, now: number) => {
     const QueueName = new URL(queueUrl).pathname.split("/").at(-1);

@@ -1,8 +1,9 @@
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import { createRelay } from "./create-relay.ts";
+import { withIdleLimit } from "./idle-connections.ts";
 
 // SQS retries the batch, so the SDK must not start the function a second time.
-const lambda = new LambdaClient({ maxAttempts: 1 });
+const lambda = withIdleLimit(new LambdaClient({ maxAttempts: 1 }));
 
 /**
  * In a stage of `sst dev`, this function reads a queue in place of the consumer or a subscriber,

@@ -5,6 +5,7 @@ import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
 import type { SweeperOptions } from "@todoke/sweeper/options";
 import { Resource } from "sst";
 import { createSlackDelivery, createTopicDelivery } from "./alerts/deliver.ts";
+import { withIdleLimit } from "./idle-connections.ts";
 import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { createQueueAge } from "./queue-age.ts";
@@ -22,7 +23,8 @@ const { TODOKE_ALERTS } = process.env;
 const settings: AlertSettings | undefined = TODOKE_ALERTS ? JSON.parse(TODOKE_ALERTS) : undefined;
 
 const { slackSecret, topicArn } = settings ?? {};
-const publish = topicArn && createTopicDelivery(new SNSClient(toRegionConfig(topicArn)), topicArn);
+const publish =
+  topicArn && createTopicDelivery(withIdleLimit(new SNSClient(toRegionConfig(topicArn))), topicArn);
 
 const deliver: Deliver = async (message, link) => {
   // The secret is read here and not at the start, because a missing link must not stop the sweeper.

@@ -6,13 +6,14 @@ import {
 } from "@aws-sdk/client-cloudwatch";
 import { metrics } from "@todoke/core/telemetry/metrics";
 import type { WebhookCounts } from "@todoke/sweeper/tasks/webhooks";
+import { withIdleLimit } from "./idle-connections.ts";
 
 const TIMEOUT_MILLISECONDS = 4_000;
 
 /** @param inbox the deployed name of the inbox table */
 export function createWebhookCounts(
   inbox: string,
-  cloudwatch = new CloudWatchClient(),
+  cloudwatch = withIdleLimit(new CloudWatchClient()),
 ): WebhookCounts {
   const withTimeout = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
   return {

@@ -7,6 +7,7 @@ import { createCountingPublisher } from "@todoke/core/consumer/counting";
 import { wirePublisher } from "@todoke/core/wiring/publisher";
 import { Resource } from "sst";
 import { withCachedMiddleware } from "./cached-client.ts";
+import { withIdleLimit } from "./idle-connections.ts";
 import { toRegionConfig } from "./region.ts";
 import { retentionDays } from "./settings.ts";
 import type { OwnLinks } from "./variables.ts";
@@ -36,9 +37,11 @@ export const links =
 
 /** Region, credentials and endpoints come from variables, which Lambda or the local system sets. */
 const wired = wirePublisher({
-  dynamodb: withCachedMiddleware(new DynamoDBClient({ cacheMiddleware: true })),
+  dynamodb: withCachedMiddleware(withIdleLimit(new DynamoDBClient({ cacheMiddleware: true }))),
   sns: withCachedMiddleware(
-    new SNSClient({ ...toRegionConfig(links.Notifications.arn), cacheMiddleware: true }),
+    withIdleLimit(
+      new SNSClient({ ...toRegionConfig(links.Notifications.arn), cacheMiddleware: true }),
+    ),
   ),
   topicArn: links.Notifications.arn,
   tables: {

@@ -1,0 +1,64 @@
+import type { Agent } from "node:http";
+import type { Socket } from "node:net";
+import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+
+/**
+ * Lambda purges idle connections, and AWS does not say when. Nor does it say when a service closes
+ * one. Users report a minute for DynamoDB, and less for SNS. This is the default of the Netty
+ * client in AWS's SDK for Java, which its maintainers advise against such errors of SNS and SQS.
+ *
+ * @see https://docs.aws.amazon.com/lambda/latest/dg/best-practices.html
+ * @see https://github.com/aws/aws-sdk-java-v2/issues/1520
+ */
+const MAX_IDLE_MILLISECONDS = 5_000;
+
+type SdkClient = { readonly config: Pick<DynamoDBClient["config"], "requestHandler"> };
+
+/**
+ * Makes one of Todoke's own clients close its idle connections before each attempt of a call.
+ *
+ * A frozen process may not learn that a connection is gone. Each dead one then uses up an attempt
+ * of the SDK, or all the time of a call. An agent's `timeout` cannot prevent that: no timer runs
+ * while the process is frozen, and the next event can arrive before the overdue timer fires.
+ *
+ * The client keeps the SDK's own handler and agents. If it were given an agent, the SDK would
+ * ignore the connection timeout of `AWS_DEFAULTS_MODE`.
+ *
+ * @returns the same client
+ */
+export function withIdleLimit<Client extends SdkClient>(client: Client): Client {
+  const handler = client.config.requestHandler;
+  const handle = handler.handle.bind(handler);
+  const usedAt = new WeakMap<Socket, number>();
+
+  handler.handle = async (request, options) => {
+    const now = Date.now();
+    for (const socket of listFreeSockets(handler)) {
+      // The clock can also be set back.
+      if (Math.abs(now - (usedAt.get(socket) ?? 0)) <= MAX_IDLE_MILLISECONDS) continue;
+      socket.destroy();
+      // Without this, the socket stays in the pool until it has closed, and this request can get it.
+      socket.emit("agentRemove");
+    }
+    const result = await handle(request, options);
+    // The request's start counts, because a response can be read after a freeze. A mock's response
+    // may have no socket.
+    const socket: Socket | undefined = result.response.body?.socket;
+    if (socket) usedAt.set(socket, now);
+    return result;
+  };
+  return client;
+}
+
+/** The SDK's handler for Node. It creates its agents for the first request. A mock has none. */
+interface HandlerWithAgents {
+  readonly handle: unknown;
+  httpHandlerConfigs?(): { readonly httpsAgent?: Agent; readonly httpAgent?: Agent };
+}
+
+function listFreeSockets(handler: HandlerWithAgents): Socket[] {
+  const { httpsAgent, httpAgent } = handler.httpHandlerConfigs?.() ?? {};
+  return [httpsAgent, httpAgent]
+    .flatMap((agent) => Object.values(agent?.freeSockets ?? {}))
+    .flatMap((sockets) => sockets ?? []);
+}
