@@ -1,4 +1,4 @@
-// Runs the linter with this repository's rules, on files that each have one import.
+// Runs the linter with this repository's rules, on small files that each have one case.
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,22 +20,28 @@ const names = Object.keys(directions);
 
 type Import = readonly [inPackage: string, path: string, kind?: "type"];
 
-function findAccepted(imports: readonly Import[]): Import[] {
+/** @param toFile a case's folder in `packages`, and its code */
+function lint<Case>(cases: readonly Case[], toFile: (one: Case) => readonly [string, string]) {
   const folder = mkdtempSync(join(tmpdir(), "todoke-lint-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const path of ["biome.json", ".gitignore", "packages/tools/lint"])
     cpSync(join(root, path), join(folder, path), { recursive: true });
-  for (const [index, [name, path, kind]] of imports.entries()) {
-    const file = join(folder, "packages", name, `src/case-${index}.ts`);
+  for (const [index, [place, code]] of cases.map(toFile).entries()) {
+    const file = join(folder, "packages", place, `case-${index}.ts`);
     mkdirSync(dirname(file), { recursive: true });
-    const code = `import ${kind ?? ""} { A } from "${path}";\nexport ${kind ?? "const"} B = A;\n`;
     writeFileSync(file, code);
   }
   const biome = join(root, "node_modules/@biomejs/biome/bin/biome");
   const args = [biome, "lint", "--reporter=github", "--diagnostic-level=error"];
   const { stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: "utf8" });
-  return imports.filter((_, index) => !stdout.includes(`case-${index}.ts`));
+  return { accepted: cases.filter((_, index) => !stdout.includes(`case-${index}.ts`)) };
 }
+
+const findAccepted = (imports: readonly Import[]): Import[] =>
+  lint(imports, ([name, path, kind]) => [
+    `${name}/src`,
+    `import ${kind ?? ""} { A } from "${path}";\nexport ${kind ?? "const"} B = A;\n`,
+  ]).accepted;
 
 test("the linter accepts an import between packages only in the direction of the design", () => {
   const toImport = (name: string, other: string): Import => [
@@ -89,4 +95,25 @@ test("the page gets no server code, and each library stays in its package", () =
     ["sweeper", "sst"],
   ];
   expect(findAccepted([...allowed, ...refused])).toEqual(allowed);
+});
+
+test("a client of Todoke's functions needs the idle limit, and one of the app does not", () => {
+  const allowed = [
+    ["functions/src/library", "withIdleLimit(new SQSClient({ region }))"],
+    ["functions/src", "new DynamoDBClient()"],
+    ["orders/src", "new DynamoDBClient()"],
+  ] as const;
+  const refused = [
+    ["functions/src/library", "new S3Client()"],
+    ["functions/src/library", "withCachedMiddleware(new SNSClient({ region }))"],
+    ["functions/src/library", "withIdleLimit(new SNSClient({ other: new STSClient() }))"],
+    ["core/src", "new DynamoDB()"],
+    ["operations/src", "new LambdaClient()"],
+    ["sweeper/src", "new CloudWatchClient()"],
+  ] as const;
+  const { accepted } = lint([...allowed, ...refused], ([place, client]) => [
+    place,
+    `export const client = ${client};\n`,
+  ]);
+  expect(accepted).toEqual(allowed);
 });
