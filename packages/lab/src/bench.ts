@@ -17,6 +17,7 @@ const usage = `Compares the time, calls and memory that Todoke and its alternati
 "growth" shows how CPU time and calls grow with ten times the events.
 "busy-row" measures ten events on one row, with and without mergeable(), and models conflicts between consumers.
 "missed" models the check for missed notifications: its cost, and whether it keeps up. A round is one run.
+"quiet" measures one event after a long pause, with all its calls and new connections.
 "single" measures only single events: in a running process, and at a cold start.
 
   npm run bench
@@ -45,7 +46,7 @@ await runCommandAndExit(async (args) => {
     if (!["costs", "recovery", "send", "growth", "missed"].includes(only ?? "")) {
       process.stdout.write(
         `${latencyMilliseconds} ms added to every call. Medians of ${rounds} interleaved rounds.\n` +
-          "The two writes of Todoke's dashboard counters are counted only in the tables of costs.\n",
+          "The two writes of Todoke's dashboard counters are counted only after a pause, and in the tables of costs.\n",
       );
     }
     const results: Pick<ResultTable, "title" | "figures">[] = [];

@@ -39,6 +39,18 @@ test("ten events that read need five calls, and one without a notification needs
   ]);
 });
 
+test("one event after a pause needs five calls and new connections, and three calls by hand", () => {
+  // The counters' two writes run beside the other calls. Their timing decides whether DynamoDB
+  // gets two connections or three.
+  const todoke = { calls: 5, connections: expect.toBeOneOf([3, 4]) };
+  expect(figuresOf(/after a pause/)).toMatchObject([
+    { name: "Todoke", ...todoke },
+    { name: "Todoke with plain items", ...todoke },
+    { name: "The pattern by hand", calls: 3, connections: 0, timeRatio: 1, cpuRatio: 1 },
+    { name: "The pattern by hand, reconnecting", calls: 3, connections: 2 },
+  ]);
+});
+
 test("ten mergeable events on one row need three calls", () => {
   expect(figuresOf(/^measured:/)).toMatchObject([
     { name: "one row, mergeable", calls: 3 },

@@ -9,6 +9,7 @@ import { measureLongListCosts } from "./long-list.ts";
 import type { Benchmark, BenchSettings, ResultTable } from "./measure.ts";
 import { modelMissed } from "./missed/model.ts";
 import { measurePostgresBatches } from "./postgres.ts";
+import { measureQuietStage } from "./quiet.ts";
 import { measureRecovery } from "./recovery.ts";
 import { measureSendWithTx } from "./send.ts";
 import { measureLoadBatches, measureWarmBatches, measureWarmSingleEvents } from "./warm.ts";
@@ -22,6 +23,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
     yield await modelBusyRow(settings);
   },
   cold: measureColdStarts,
+  quiet: measureQuietStage,
   postgres: measurePostgresBatches,
   send: measureSendWithTx,
   recovery: measureRecovery,
