@@ -67,6 +67,9 @@ export function parseBody(service: Service, body: Buffer): Record<string, unknow
   }
 }
 
+/** The JSON of a DynamoDB request or response, or a part of it. A value has its type: `{ S: "a" }`. */
+export type Params = Readonly<Record<string, unknown>>;
+
 export const asRecords = (value: unknown): readonly Record<string, unknown>[] =>
   Array.isArray(value) ? value.filter(isJsonObject) : [];
 

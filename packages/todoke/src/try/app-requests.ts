@@ -6,7 +6,7 @@ import { json } from "node:stream/consumers";
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { asObject } from "@todoke/core/base/object";
 import type { Tables } from "@todoke/core/dynamodb/tables";
-import { findExpressionFault } from "@todoke/local/faults/strict";
+import { findExpressionFault } from "@todoke/local/faults/expressions";
 import type { Connection } from "./app-clients.ts";
 
 export interface TableUse {

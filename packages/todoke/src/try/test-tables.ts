@@ -16,7 +16,7 @@ import type { Recorder } from "@todoke/core/recording/record";
 import { createUnmockedDynamoDb } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { createTables } from "@todoke/local/engines/tables";
-import { findExpressionFault } from "@todoke/local/faults/strict";
+import { findExpressionFault } from "@todoke/local/faults/expressions";
 import { type AppClient, type Connection, checkClients, withConnection } from "./app-clients.ts";
 import { createConnection, type TableUse } from "./app-requests.ts";
 
