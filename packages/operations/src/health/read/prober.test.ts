@@ -54,3 +54,50 @@ test("a failure after minutes without a probe does not get the start of an earli
   };
   expect([await sinceAt(1), await sinceAt(2), await sinceAt(5)]).toEqual([1, 1, 5]);
 });
+
+/** @returns a function that probes at a minute, and gets this answer. Without one, the call times out. */
+function createProbeAt() {
+  let now = 0;
+  let text: string | undefined;
+  const send = async () => {
+    if (text === undefined) throw new DOMException("The operation timed out", "TimeoutError");
+    return { Payload: { transformToString: () => text } };
+  };
+  const probe = createProber(
+    Object({
+      consumer: { lambda: { send }, name: "Consumer" },
+      dynamodb: { send: async () => ({}) },
+      tables: {},
+      clock: () => now,
+    }),
+  );
+  return (minute: number, answer?: object) => {
+    now = minute * 60_000;
+    text = answer && JSON.stringify(answer);
+    return probe({ hasMessages: true, deployedAt: "once" });
+  };
+}
+
+const FAILURE = { dynamodb: { error: "TimeoutError" } };
+
+test("a probe without an answer neither ends an outage nor starts it again", async () => {
+  const probeAt = createProbeAt();
+  const since = "1970-01-01T00:01:00.000Z";
+  await probeAt(1, FAILURE);
+  expect(await probeAt(2)).toMatchObject({
+    isKnown: false,
+    failing: [{ source: "dynamodb", since, failed_at: since }],
+  });
+  expect(await probeAt(3, FAILURE)).toMatchObject({ isKnown: true, failing: [{ since }] });
+  await probeAt(4);
+  const { failing, recovered } = await probeAt(5, { dynamodb: {} });
+  expect([failing, recovered]).toEqual([[], { dynamodb: "1970-01-01T00:05:00.000Z" }]);
+});
+
+test("a failure is forgotten after minutes of probes without an answer", async () => {
+  const probeAt = createProbeAt();
+  await probeAt(1, FAILURE);
+  await probeAt(2);
+  expect((await probeAt(3)).failing).toHaveLength(1);
+  expect(await probeAt(4)).toMatchObject({ isKnown: false, failing: [] });
+});

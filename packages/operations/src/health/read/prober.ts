@@ -15,8 +15,8 @@ import { NOT_PROBED, type Probed } from "../facts.ts";
 const HEALTHY_MILLISECONDS = 10_000;
 const FAILING_MILLISECONDS = 3_000;
 /**
- * If the app has alerts, the sweeper probes a stalled consumer once a minute. After a longer gap, a
- * failure may be that of a new outage, so the earlier failures are forgotten.
+ * If the app has alerts, the sweeper probes a stalled consumer once a minute. After a longer gap
+ * without an answer, a failure may be that of a new outage, so the earlier failures are forgotten.
  */
 const GAP_MILLISECONDS = 150_000;
 /** Longer than the 10 seconds that Lambda allows for a start. */
@@ -61,7 +61,10 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
   let probeInFlight: Promise<void> | undefined;
 
   async function probe(target: ConsumerFunction, deployedAt: string | undefined): Promise<void> {
-    if (lastProbe && clock() - lastProbe.at > GAP_MILLISECONDS) probed = { ...probed, failing: [] };
+    const recentFailures = probed.failing.filter(
+      ({ failed_at }) => clock() - Date.parse(failed_at) <= GAP_MILLISECONDS,
+    );
+    probed = { ...probed, failing: recentFailures };
     // `needsRecord`: the app's wrapper fails on an empty batch, so the probe must have an invented
     // SQS record.
     const attempt = async () => invokeConsumer(target, await needsRecord(dynamodb, tables.Ops));
@@ -113,23 +116,24 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
  * @param results undefined if Lambda did not answer
  */
 function applyProbeResults(before: Probed, results: Results | undefined, now: string): Probed {
+  // Lambda can freeze the API during a probe, which then ends without an answer. That does not show
+  // that an outage has ended, or that `sst dev` runs again.
+  if (results === undefined) return { ...before, isKnown: before.isDevStopped };
   const failing = new Map(before.failing.map((failure) => [failure.source, failure]));
   const recovered = { ...before.recovered };
   for (const source of SOURCES) {
-    const result = results?.[source];
+    const result = results[source];
     if (result?.error !== undefined) {
       const since = failing.get(source)?.since ?? now;
       failing.set(source, { source, since, failed_at: now, error: printable(result.error, 500) });
       delete recovered[source];
     } else if (failing.delete(source) && result) recovered[source] = now;
   }
-  // Lambda can freeze the API during a probe, which then ends without an answer.
-  const isDevStopped = results ? results.isDevStopped === true : before.isDevStopped;
   return {
     failing: [...failing.values()],
     recovered,
-    isKnown: results !== undefined || isDevStopped,
-    isDevStopped,
+    isKnown: true,
+    isDevStopped: results.isDevStopped === true,
   };
 }
 
