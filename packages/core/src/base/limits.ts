@@ -171,6 +171,8 @@ export const limits = {
   /** https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html */
   itemBytes: 400 * 1_024,
   itemLevelCount: 32,
+  partitionKeyBytes: 2_048,
+  sortKeyBytes: 1_024,
   expressionBytes: 4_096,
   expressionOperators: 300,
   transactionItems: 100,

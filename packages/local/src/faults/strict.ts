@@ -1,6 +1,7 @@
 import { isJsonObject } from "@todoke/core/base/json";
 import { localRegion } from "../base/clients.ts";
-import { findExpressionFault } from "./expressions.ts";
+import type { ReadEngine } from "./index-keys.ts";
+import { findRefusal } from "./refusals.ts";
 import {
   type AwsResponse,
   asRecords,
@@ -36,9 +37,10 @@ export function withAwsStrictness(
     if (hasRegions && isForOtherRegion(original)) return noSuchQueue;
     const request = withLocalRegion(original);
     const { operation, service, parsed } = request;
-    const message = service === "dynamodb" ? findExpressionFault(parsed) : undefined;
-    if (message)
-      return createErrorResponse(service, { status: 400, code: "ValidationException", message });
+    if (service === "dynamodb") {
+      const refusal = await findRefusal(parsed, createEngineReader(request, sendRequest));
+      if (refusal) return refusal;
+    }
     if (operation === "TransactWriteItems") return transact(request);
     const refused = parsePublishEntries(request).find(hasWideAttribute);
     if (refused) return wideAttribute;
@@ -55,6 +57,21 @@ export function withAwsStrictness(
     });
   };
 }
+
+/** Reads from DynamoDB with the headers of a client's request. Listeners do not see these calls. */
+const createEngineReader =
+  ({ headers }: Request, sendRequest: SendRequest): ReadEngine =>
+  async (operation, parsed) => {
+    const target = headers["x-amz-target"] ?? "";
+    const response = await sendRequest({
+      service: "dynamodb",
+      operation,
+      parsed,
+      body: Buffer.from(JSON.stringify(parsed)),
+      headers: { ...headers, "x-amz-target": target.replace(/\w+$/, operation) },
+    });
+    return parseBody("dynamodb", response.body);
+  };
 
 const SIGNED_REGION = /(?<=\/\d{8}\/)[^/]+(?=\/\w+\/aws4_request)/;
 
@@ -113,18 +130,10 @@ function withTransactionConflicts(sendRequest: SendRequest): SendRequest {
   const keyNames = new Map<string, Promise<readonly string[]>>();
 
   /** A Put has the whole item, so the key attributes must come from the table. */
-  const fetchKeyNames = async ({ headers }: Request, TableName: string) => {
-    const operation = "DescribeTable";
-    const body = Buffer.from(JSON.stringify({ TableName }));
-    const target = headers["x-amz-target"] ?? "";
-    const response = await sendRequest({
-      service: "dynamodb",
-      operation,
-      parsed: { TableName },
-      body,
-      headers: { ...headers, "x-amz-target": target.replace(/\w+$/, operation) },
+  const fetchKeyNames = async (request: Request, TableName: string) => {
+    const { Table } = await createEngineReader(request, sendRequest)("DescribeTable", {
+      TableName,
     });
-    const { Table } = parseBody("dynamodb", response.body);
     const keys = asRecords(isJsonObject(Table) ? Table.KeySchema : []);
     // The table may be created later.
     if (keys.length === 0) keyNames.delete(TableName);

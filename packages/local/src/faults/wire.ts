@@ -227,13 +227,17 @@ export const createCancelledResponse = (
   blamed: readonly boolean[],
   code: CancellationCode,
 ): AwsResponse =>
+  createResponseWithReasons(
+    blamed.map((isBlamed) => (isBlamed ? { Code: code, Message: cancellations[code] } : undefined)),
+  );
+
+/** @param reasons one for every item of the cancelled transaction; undefined if it is not at fault */
+export const createResponseWithReasons = (reasons: readonly (Params | undefined)[]): AwsResponse =>
   createJsonResponse(400, {
     __type: "com.amazonaws.dynamodb.v20120810#TransactionCanceledException",
     // With a capital M, unlike DynamoDB's other errors.
-    Message: `Transaction cancelled, please refer cancellation reasons for specific reasons [${blamed.map((isBlamed) => (isBlamed ? code : "None")).join(", ")}]`,
-    CancellationReasons: blamed.map((isBlamed) =>
-      isBlamed ? { Code: code, Message: cancellations[code] } : { Code: "None" },
-    ),
+    Message: `Transaction cancelled, please refer cancellation reasons for specific reasons [${reasons.map((reason) => reason?.Code ?? "None").join(", ")}]`,
+    CancellationReasons: reasons.map((reason) => reason ?? { Code: "None" }),
   });
 
 export const createJsonResponse = (

@@ -1,13 +1,13 @@
 // Handles the requests of the app's own DynamoDB clients during a call of `todoke/test`, such as
 // `tryEvent`. On AWS every table exists. Here a table is created when a request shows its key, or
 // the test declares it.
-import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { asObject } from "@todoke/core/base/object";
 import type { Tables } from "@todoke/core/dynamodb/tables";
-import { findExpressionFault } from "@todoke/local/faults/expressions";
+import { findRequestFault } from "@todoke/local/faults/refusals";
 import type { Connection } from "./app-clients.ts";
+import { createResponse, parseRequest } from "./dynamodb-rules.ts";
 
 export interface TableUse {
   readonly table: string;
@@ -39,10 +39,9 @@ export function createConnection(engine: Engine): Connection {
   const { url, dynamodb, declared, hasTable, createTablesFor } = engine;
   const { region, credentials, signer, requestHandler } = dynamodb.config;
   const handle: typeof requestHandler.handle = async (request, options) => {
-    // Older versions of the SDK have a text here.
-    const { body } = request;
-    const input = JSON.parse(typeof body === "string" ? body : new TextDecoder().decode(body));
-    const fault = findExpressionFault(input);
+    const input = parseRequest(request);
+    // The engine's client checks this too, but a search of a missing table never gets that far.
+    const fault = findRequestFault(input);
     if (fault) return createResponse(400, { __type: "ValidationException", message: fault });
 
     // A PartiQL statement can use any of the declared tables, so all of them are created.
@@ -81,10 +80,6 @@ export function createConnection(engine: Engine): Connection {
     cacheMiddleware: false,
   };
 }
-
-const createResponse = (statusCode: number, body: object) => ({
-  response: { statusCode, headers: {}, body: Readable.from([Buffer.from(JSON.stringify(body))]) },
-});
 
 /** The tables and keys in a single request, a transaction or a batch. */
 function findTableUses(input: unknown): TableUse[] {

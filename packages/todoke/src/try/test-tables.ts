@@ -16,9 +16,9 @@ import type { Recorder } from "@todoke/core/recording/record";
 import { createUnmockedDynamoDb } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { createTables } from "@todoke/local/engines/tables";
-import { findExpressionFault } from "@todoke/local/faults/expressions";
 import { type AppClient, type Connection, checkClients, withConnection } from "./app-clients.ts";
 import { createConnection, type TableUse } from "./app-requests.ts";
+import { addDynamoDbRules } from "./dynamodb-rules.ts";
 
 export const INBOX = "TodokeTestInbox";
 
@@ -87,11 +87,7 @@ async function startTestTables(
   // Never AWS_ENDPOINT_URL_DYNAMODB: a test must not write to tables that hold other data.
   const engine = await startDynamoDb(await resolveDynamoDb({ engine: "dynoxide" }));
   const dynamodb = createUnmockedDynamoDb(engine.url);
-  dynamodb.middlewareStack.add((next) => (request) => {
-    const fault = findExpressionFault({ ...request.input });
-    if (fault) throw Object.assign(new Error(fault), { name: "ValidationException" });
-    return next(request);
-  });
+  addDynamoDbRules(dynamodb);
   const created = new Map<string, Table>();
   const seeded: Write[] = [];
   const written: Write[] = [];
