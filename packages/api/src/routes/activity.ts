@@ -9,7 +9,7 @@ import { route } from "../route.ts";
 export const activityRoutes = (context: ApiContext) =>
   new OpenAPIHono<Env>().openapi(
     route("get", "/activity", "viewer", "List manual actions, newest first", c.ActivityPage, {
-      query: c.PageQuery,
+      query: c.IdPageQuery,
     }),
     async (http) => {
       const readJobsById = (ids: readonly string[]) => readJobs(ids, context);

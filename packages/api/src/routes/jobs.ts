@@ -13,7 +13,9 @@ const params = z.object({ job_id: z.string().min(1).max(100) });
 export const jobRoutes = (context: ApiContext) =>
   new OpenAPIHono<Env>()
     .openapi(
-      route("get", "/jobs", "viewer", "List jobs, newest first", c.JobPage, { query: c.PageQuery }),
+      route("get", "/jobs", "viewer", "List jobs, newest first", c.JobPage, {
+        query: c.IdPageQuery,
+      }),
       async (http) => http.json(await listJobs(http.req.valid("query"), context), 200),
     )
     .openapi(

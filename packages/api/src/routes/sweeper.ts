@@ -19,7 +19,7 @@ export const sweeperRoutes = (context: ApiContext) =>
     )
     .openapi(
       route("get", "/sweeper/runs", "viewer", "List sweeper runs, newest first", c.SweepRunPage, {
-        query: c.PageQuery,
+        query: c.IdPageQuery,
       }),
       async (http) => {
         const page = http.req.valid("query");

@@ -155,7 +155,10 @@ export async function queryRows(
   table: DeadLetterTable,
 ): Promise<{ rows: DeadLetterRow[]; next_cursor: string | undefined }> {
   const [lowest, highest] = toPositionRange(filter);
-  const range: Range = oldestFirst ? [cursor ?? lowest, highest] : [lowest, cursor ?? highest];
+  // The cursor may be from a list with another period. It can narrow the range, but never widen it.
+  const range: Range = oldestFirst
+    ? [cursor !== undefined && cursor > lowest ? cursor : lowest, highest]
+    : [lowest, cursor !== undefined && cursor < highest ? cursor : highest];
   // DynamoDB refuses an empty range, and a key that is too long, which `usableId` finds.
   if (range[0] > range[1] || !range.every(usableId)) return { rows: [], next_cursor: undefined };
   const positionOf = (item: Item | undefined) => item?.position?.S ?? "";

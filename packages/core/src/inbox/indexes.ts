@@ -98,14 +98,18 @@ function buildQuery(range: IndexRange) {
     if (until !== undefined) return pending().lte({ due_at: until });
     return after === undefined ? pending() : pending().gt({ due_at: after });
   }
-  // Every time sorts between "0" and "~". DynamoDB refuses a reversed range, so make it empty.
-  const { from, to = "~" } = range.period;
-  const first = from || "0";
-  const last = pickLater(first, to);
+  const { first, last } = toKeyBounds(range.period);
   if (range.index === "pending") return pending().between({ due_at: first }, { due_at: last });
   return Inbox.query
     .timeline({ shard: range.partition })
     .between({ recorded_at: first }, { recorded_at: last });
+}
+
+/** The bounds of the key condition for a period. DynamoDB refuses a start key outside them. */
+export function toKeyBounds({ from, to = "~" }: Period): { first: string; last: string } {
+  // Every time sorts between "0" and "~". DynamoDB refuses a reversed range, so make it empty.
+  const first = from || "0";
+  return { first, last: pickLater(first, to) };
 }
 
 const pickLater = (a: string, b: string): string => (a > b ? a : b);

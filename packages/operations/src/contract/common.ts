@@ -40,10 +40,28 @@ export const EventId = markPublic(
 /** The reason for a manual action, shown in Activity. */
 export const Reason = z.string().trim().min(3).max(500);
 
+/** An empty cursor asks for the first page, because a script's loop often begins with one. */
+export const toCursorSchema = (text: z.ZodString) =>
+  text.transform((cursor) => cursor || undefined).optional();
+
+const CURSOR = "`next_cursor` of the previous page.";
+const CursorText = z.string().max(8_000);
+
 export const PageQuery = z.object({
   limit: z.coerce.number().int().min(1).max(200).default(100),
-  cursor: z.string().max(8_000).optional().describe("`next_cursor` of the previous page."),
+  cursor: toCursorSchema(CursorText).describe(CURSOR),
 });
+
+/** For a list whose cursor is the id of a row. DynamoDB refuses a start key with a longer sort key. */
+export const IdPageQuery = PageQuery.extend({
+  cursor: toCursorSchema(
+    CursorText.refine(
+      (id) => new TextEncoder().encode(id).length <= 1_024,
+      "must be a next_cursor of this route",
+    ),
+  ).describe(CURSOR),
+});
+
 export const nextCursor = PublicText.optional().describe(
   "Absent on the last page. Earlier pages can be short or empty.",
 );

@@ -1,7 +1,7 @@
 // The API's schemas for finding stored content by a value, such as an email address, and for
 // erasing it.
 import { z } from "@hono/zod-openapi";
-import { IdIsGuessed, Instant, nextCursor, Reason, Whole } from "./common.ts";
+import { IdIsGuessed, Instant, nextCursor, Reason, toCursorSchema, Whole } from "./common.ts";
 import { markPayload, PayloadText } from "./visibility.ts";
 
 const Value = z
@@ -20,7 +20,7 @@ const Kind = z
 const name = { kind: Kind, id: markPayload(z.string().min(1).max(4_000)) };
 
 export const ContentQuery = z
-  .object({ value: Value, cursor: z.string().max(10_000).optional() })
+  .object({ value: Value, cursor: toCursorSchema(z.string().max(10_000)) })
   .openapi("ContentQuery");
 export type ContentQuery = z.infer<typeof ContentQuery>;
 

@@ -5,10 +5,10 @@ import { asObject } from "@todoke/core/base/object";
 import { resolutions } from "@todoke/core/dead-letters/row";
 import {
   IdIsGuessed,
+  IdPageQuery,
   Instant,
   isIdFromBody,
   nextCursor,
-  PageQuery,
   Reason,
   Time,
   Whole,
@@ -251,7 +251,7 @@ export const JobDetail = Job.extend({
   events: z.array(JobResult).describe("The first 1,000 results. `/jobs/{job_id}/results` has all."),
 }).openapi("JobDetail");
 
-export const JobResultQuery = PageQuery.extend({
+export const JobResultQuery = IdPageQuery.extend({
   limit: z.coerce.number().int().min(1).max(1_000).default(100),
 });
 

@@ -1,5 +1,6 @@
 // Searches notes for a value, and plans their erasure. A note is an item in the table Ops that
 // holds free text, such as the reason of an audit entry or the error of a retrying event.
+import { limits } from "@todoke/core/base/limits";
 import {
   eraseNote,
   findNote,
@@ -36,7 +37,7 @@ export const searchNotes: SearchStep = async (find, cursor, context) => {
 const formatNoteId = ({ kind, id }: NoteKey): string => formatPair(kind, id);
 
 function parseNoteId(noteId: string): NoteKey {
-  const [kind, id] = parsePair(noteId);
+  const [kind, id] = parsePair(noteId, limits.sortKeyBytes);
   return { kind, id };
 }
 

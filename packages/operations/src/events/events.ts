@@ -5,9 +5,16 @@
 // includes the overdue events, and `on_time` leaves them out.
 import { parseForCopy } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
+import { utf8Bytes } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { type IndexRange, type Period, queryIndex, toStartKey } from "@todoke/core/inbox/indexes";
+import {
+  type IndexRange,
+  type Period,
+  queryIndex,
+  toKeyBounds,
+  toStartKey,
+} from "@todoke/core/inbox/indexes";
 import { findReceipts, findRows, findStoredRow } from "@todoke/core/inbox/reads";
 import { allShards, type InboxRow, stoppedPartition } from "@todoke/core/inbox/row";
 import { mayLackNotifications } from "@todoke/core/telemetry/no-notification";
@@ -73,7 +80,13 @@ export async function readReceipts(
  * would skip events: those of one batch share a millisecond, and DynamoDB does not define their
  * order.
  */
-const Position = z.tuple([z.string().min(1).max(2_048), z.string().min(1).max(100)]);
+const Position = z.tuple([
+  z
+    .string()
+    .min(1)
+    .refine((id) => utf8Bytes(id) <= limits.partitionKeyBytes),
+  z.string().min(1).max(100),
+]);
 const Positions = z.record(z.string(), Position);
 
 /** How far a count or a search has come: its running total, and the shards that it has not finished. */
@@ -106,10 +119,10 @@ export async function readKeys(
 ) {
   const range = toIndexRange(filter, shard, now, context);
   const { isAscending } = chooseIndex(filter);
-  // The ranges of `on_time` and `expires_within` move with the clock, so by the next page the cursor
-  // can be outside. DynamoDB refuses such a start key.
-  const { from = "", to = "~" } = range.period;
-  const [isBelow, isAbove] = [after && after[1] < from, after && after[1] > to];
+  // The cursor can be outside the range, because the caller has changed the filter, or because the
+  // ranges of `on_time` and `expires_within` move with the clock. DynamoDB refuses such a start key.
+  const bounds = toKeyBounds(range.period);
+  const [isBelow, isAbove] = [after && after[1] < bounds.first, after && after[1] > bounds.last];
   const isPastEnd = isAscending ? isAbove : isBelow;
   if (isPastEnd) return { keys: [], ids: [], count: 0, rest: [] };
   const start = isBelow || isAbove ? undefined : after;

@@ -28,7 +28,7 @@ export async function readJobResults(
   context: OperationsContext,
 ): Promise<{ rows: ResultRow[]; next_cursor: string | undefined }> {
   // One row more than the limit shows whether there is a next page.
-  const paging = { limit: limit && limit + 1, cursor: cursor || undefined };
+  const paging = { limit: limit && limit + 1, cursor };
   const page = await listJobResults(id, paging, context);
   // Only jobs write results, and only with the API's outcomes.
   const rows = page.rows.slice(0, limit) as ResultRow[];
