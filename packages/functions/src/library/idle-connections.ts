@@ -4,8 +4,8 @@ import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 
 /**
  * Lambda purges idle connections, and AWS does not say when. Nor does it say when a service closes
- * one. Users report a minute for DynamoDB, and less for SNS. This is the default of the Netty
- * client in AWS's SDK for Java, which its maintainers advise against such errors of SNS and SQS.
+ * one. Users report a minute for DynamoDB, and less for SNS. This limit is the default of the
+ * Netty client in AWS's SDK for Java. A maintainer has suggested it for such errors of SNS and SQS.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/best-practices.html
  * @see https://github.com/aws/aws-sdk-java-v2/issues/1520
