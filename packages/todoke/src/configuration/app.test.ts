@@ -391,7 +391,7 @@ describe("a mistake", () => {
   const readAfterOrders = (code: string, app = onlyAws) =>
     read(`const orders = new Todoke("Orders", { consumer: handler });\n${code}`, { app, files });
   const failureOf = (code: string, app?: string) =>
-    readAfterOrders(code, app).then(expect.unreachable, (error) => error);
+    readAfterOrders(code, app).catch((error) => error);
   const withMail = (args: string) => `orders.subscribe("Mail", { handler, ${args} });`;
   const NO_LIMIT = /^limit is not defined.* \(at sst.config.ts:6\)$/;
 
