@@ -9,17 +9,19 @@ import { writeInto } from "@todoke/testing/manual";
 import { stop } from "esbuild";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { resolveApp } from "./app.ts";
+import type { Choice } from "./choose.ts";
 import { runConfiguration } from "./run.ts";
 import { Undeployable } from "./undeployable.ts";
 
 afterAll(stop);
 
+const ORDERS: Choice = { names: ["Orders"] };
 const PROVIDERS = 'providers: { aws: {}, neon: "1", "@upstash/pulumi": "1" }';
 
 /** `run` starts in line 5 of the file. */
 async function read(
   run: string,
-  { top = "", servesRoutes = true, app = PROVIDERS, files = {} } = {},
+  { top = "", servesRoutes = true, app = PROVIDERS, files = {}, choice = ORDERS } = {},
 ) {
   const root = realpathSync(mkdtempSync(join(tmpdir(), "todoke-configuration-")));
   const globals = Object.keys(globalThis);
@@ -41,7 +43,7 @@ async function read(
     } });`,
   );
   const configuration = await runConfiguration(root, "local");
-  const resolved = await resolveApp(configuration, { names: ["Orders"] }, servesRoutes);
+  const resolved = await resolveApp(configuration, choice, servesRoutes);
   return { ...resolved, root, warnings: [...configuration.declarations.warnings] };
 }
 
@@ -384,6 +386,8 @@ describe("a mistake", () => {
   const onlyAws = 'home: "aws", providers: { aws: {} }';
   const files = {
     "infra/broken.ts": "export const a = 1;\nexport const b = {;",
+    "infra/names.ts": "export const mail = 1;",
+    "infra/typo.ts": 'import { mial } from "./names.ts"; mial();',
     "node_modules/broken/index.js": "module.exports = {;",
     "node_modules/sloppy/index.js": "implicit = 1;",
   };
@@ -416,6 +420,17 @@ describe("a mistake", () => {
       /^Todoke has no method on,/,
     ],
     ['ordrs.subscribe("Mail", { handler });', /^ordrs is not defined.* \(at sst.config.ts:6\)$/],
+    ['await import("./infra/typo.ts");', /^infra\/typo.ts:1:9: ERROR: No matching export/m],
+    ['Todoke.subscribe("Mail", { handler });', /^The class Todoke has no method subscribe.*:6\)$/],
+    [
+      '["Mail"].forEach(async (name) => orders.subcribe(name));',
+      /^Todoke has no method subcribe.*:6\)$/,
+    ],
+    [withMail("environment: { A: $output(1).apply(() => orders.getName()) }"), /no method getName/],
+    [
+      '$transform(sst.aws.Queue, () => limit); new Todoke("B", { consumer: handler }); orders.subscribe("Mail", { handler });',
+      NO_LIMIT,
+    ],
     ["new AWS.sqs.Queue();", /^AWS is not defined/],
     [`$transform(sst.aws.Function, () => limit); ${withMail("")}`, NO_LIMIT],
     [withMail("transform: { function: () => limit }"), NO_LIMIT],
@@ -424,6 +439,20 @@ describe("a mistake", () => {
     const error = await failureOf(code);
     expect(error).toBeInstanceOf(Undeployable);
     expect(error.message).toMatch(message);
+  });
+
+  test("in the transform of a second component is refused, unless it only runs because of a link", async () => {
+    const code = `const other = new Todoke("Other", { consumer: handler, transform: { consumer: () => limit } });
+      new Todoke("Orders", { consumer: { handler, link: [other] } });`;
+    const readWith = (choice: Choice) => read(code, { app: onlyAws, choice });
+    await expect(readWith({})).rejects.toBeInstanceOf(Undeployable);
+    await expect(readWith({ names: ["Orders", "Other"] })).rejects.toMatchObject({
+      cause: expect.any(Undeployable),
+    });
+    expect(await readWith({ names: ["Orders"], followsLinksOf: () => true })).toMatchObject({
+      otherComponents: [{ identity: { component: "Other" } }],
+      warnings: [expect.stringContaining("limit is not defined")],
+    });
   });
 
   test("an undefined name is refused in app(), and if only the home is aws", async () => {
@@ -467,6 +496,11 @@ describe("a mistake", () => {
 
   test.each([
     ["limit;", 'home: "cloudflare", providers: { aws: {} }', /limit is not defined/],
+    [
+      '$transform(sst.aws.Function, () => limit); new sst.aws.Function("Api", { handler, url: true, link: [orders] });',
+      onlyAws,
+      /limit is not defined/,
+    ],
     ['await import("sloppy");', onlyAws, /implicit is not defined/],
     [
       'new sst.aws.Function("Api", { handler: "b.handler", url: true, link: [orders] });',

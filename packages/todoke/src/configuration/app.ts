@@ -95,7 +95,7 @@ type FunctionReader = ReturnType<typeof createFunctionReader>;
 
 async function readComponent(
   component: Component,
-  { root, stage, app, hasOnlyAws, declarations }: Configuration,
+  { root, stage, app, declarations }: Configuration,
   { fail, readSettings, toReader }: FunctionReader,
 ): Promise<LocalComponent> {
   const { args = {}, name: componentName, instance } = component.resource;
@@ -134,12 +134,6 @@ async function readComponent(
   const sweeper = await readSettings(component.sweeper.resource, [], OWN_LINKS.sweeper);
   const { copyFiles } = await resolveArgs(component.sweeper.resource, ["copyFiles"], declarations);
   await checkSettings(component, declarations);
-  // The component's callbacks, such as its transforms, have run now. One that has failed has only
-  // caused a warning.
-  for (const cause of declarations.causes) {
-    const mistake = describeCertainMistake(cause, hasOnlyAws, declarations);
-    if (mistake) throw new Undeployable(mistake);
-  }
 
   // `findComponentFault` has checked these types.
   const { retentionDays, quickRetries } = args as Pick<App, "retentionDays" | "quickRetries">;
@@ -169,6 +163,27 @@ async function readComponent(
 }
 
 /**
+ * If one of the component's callbacks fails, such as a transform, that is only a warning at first.
+ * Some run when it is declared, and the others when it is read.
+ *
+ * @throws Undeployable if a deploy is certain to get such an error too
+ */
+async function readDeployableComponent(
+  component: Component,
+  configuration: Configuration,
+  reader: FunctionReader,
+): Promise<LocalComponent> {
+  const { hasOnlyAws, declarations } = configuration;
+  const earlierCauses = declarations.causes.length;
+  const result = await readComponent(component, configuration, reader);
+  for (const cause of [...component.causes, ...declarations.causes.slice(earlierCauses)]) {
+    const mistake = describeCertainMistake(cause, hasOnlyAws, declarations);
+    if (mistake) throw new Undeployable(mistake);
+  }
+  return result;
+}
+
+/**
  * @param servesRoutes if false, the routes are not read, and cause no warnings
  * @throws UsageError
  */
@@ -183,11 +198,13 @@ export async function resolveApp(
   const reader = createFunctionReader(configuration);
   // The reader fills `needed` and `reached` as it reads functions.
   const { readCode, readSettings, needed, reached } = reader;
-  const component = await readComponent(first, configuration, reader);
+  const component = await readDeployableComponent(first, configuration, reader);
+  // A component that runs only because another links it must not stop the start.
+  const readOther = choice.followsLinksOf ? readComponent : readDeployableComponent;
   const otherComponents: LocalComponent[] = [];
   for (const other of others) {
     try {
-      otherComponents.push(await readComponent(other, configuration, reader));
+      otherComponents.push(await readOther(other, configuration, reader));
     } catch (error) {
       throw error instanceof UsageError
         ? new OtherComponentFailed(other.resource.name, error)

@@ -84,17 +84,21 @@ export async function bundleConfiguration(root: string) {
   return { file, sources, warnings, locator: createLocator(file, findOutput(".map") ?? "") };
 }
 
+/** In JavaScript, the import of a name that a file does not export is a syntax error too. */
+const MISSING_EXPORT = /^No matching export in "(?![^"]*node_modules\/)/;
+
 /**
  * esbuild's errors have no kind, and some do not happen in a deploy: an imported file may be missing
  * only here, because git ignores it. So this parses each failed file alone, without its imports.
  * Libraries are left out, because SST does not bundle all of them.
  */
 async function hasSyntaxError(failure: unknown, root: string): Promise<boolean> {
-  const files = [asObject(failure).errors]
-    .flat()
-    .map((error) => asObject(asObject(error).location).file)
-    .filter((file) => typeof file === "string")
-    .filter((file) => !file.includes("node_modules/"));
+  const errors = [asObject(failure).errors].flat().flatMap((error) => {
+    const { text, location } = asObject(error);
+    const { file } = asObject(location);
+    return typeof file === "string" && !file.includes("node_modules/") ? { file, text } : [];
+  });
+  if (errors.some(({ text }) => MISSING_EXPORT.test(String(text)))) return true;
   const parse = (file: string) =>
     build({
       absWorkingDir: root,
@@ -102,7 +106,7 @@ async function hasSyntaxError(failure: unknown, root: string): Promise<boolean> 
       write: false,
       logLevel: "silent",
     });
-  const results = await Promise.allSettled([...new Set(files)].map(parse));
+  const results = await Promise.allSettled(errors.map(({ file }) => parse(file)));
   return results.some(({ status }) => status === "rejected");
 }
 

@@ -37,6 +37,8 @@ export interface Component {
   readonly subscribers: Map<string, OwnFunction & { readonly queue: object }>;
   /** The transform of each table, queue and topic that the component creates. */
   readonly partTransforms: Map<Resource, PartTransform>;
+  /** The `causes` of the warnings that its `new Todoke` and `subscribe` have added. */
+  readonly causes: unknown[];
 }
 
 /** A function that Todoke creates, such as the consumer. */
@@ -74,9 +76,9 @@ export function createDeclarations(locator: Locator) {
   const warnings = new Set<string>();
   const located = (text: string, at: unknown) => atLocation(text, locator.findAppLine(at));
   const causes: unknown[] = [];
-  const warn = (text: string, at: unknown) => {
+  const warn = (text: string, at: unknown, cause = at) => {
     warnings.add(`Warning: ${located(text, at)}`);
-    causes.push(at);
+    causes.push(cause);
   };
   const missingMembers: { readonly name: string; readonly at: Error }[] = [];
   const components: Component[] = [];
@@ -95,7 +97,7 @@ export function createDeclarations(locator: Locator) {
     withChosenArchitecture: new Set<string>(),
     /** More are added while outputs are resolved. */
     warnings,
-    /** What each warning has got as `at`. If a callback of the app has failed, that is its error. */
+    /** One for each warning, in order. If a callback of the app has failed, this is its error. */
     causes,
     /** Each read of a member that a Todoke component does not have. */
     missingMembers,

@@ -19,6 +19,7 @@ import { createLinksOutput } from "./links.ts";
 import { anything, createNamespace, type Members, UNKNOWN_TEXT } from "./stand-ins.ts";
 import { declareTodoke, todokeMethods } from "./todoke.ts";
 import { createOtherMembers } from "./todoke-members.ts";
+import { Undeployable } from "./undeployable.ts";
 
 const TODOKE = "todoke.Todoke";
 
@@ -171,6 +172,11 @@ export function createGlobals(declarations: Declarations, root: string): Globals
         outputFunction,
       ]),
     ),
+    [`${TODOKE}.subscribe`]: () => {
+      const mistake =
+        "The class Todoke has no method subscribe, so a deploy fails. Call it on the result of new Todoke";
+      throw new Undeployable(declarations.located(mistake, new Error()));
+    },
     "sst.Linkable.wrap": wrap,
     "sst.linkable": wrap,
     "sst.env": (env: unknown) => ({ type: "environment", env }),

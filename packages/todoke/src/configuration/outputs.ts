@@ -106,7 +106,7 @@ export const APPLY_MILLISECONDS = 10_000;
 
 export interface OutputHooks {
   /** @param origin an error whose stack has the line of the app's configuration */
-  warn(text: string, origin: unknown): void;
+  warn(text: string, origin: unknown, cause?: unknown): void;
   isResource(value: unknown): boolean;
 }
 
@@ -190,9 +190,7 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
         const passedOn = findUnknowns(result);
         return unknowns.every((unknown) => passedOn.includes(unknown)) ? result : new Unknown();
       } catch (error) {
-        // Other errors may have no line of the app in their stack, such as that of a timeout.
-        const at = error instanceof ReferenceError ? error : origin;
-        if (unknowns.length === 0) warn(`A callback of apply has failed: ${error}`, at);
+        if (unknowns.length === 0) warn(`A callback of apply has failed: ${error}`, origin, error);
         return new Unknown();
       }
     });

@@ -2,8 +2,10 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { asObject } from "@todoke/core/base/object";
+import { catchBackgroundErrors, keepCatchingErrors } from "@todoke/core/hooks/background-errors";
 import type { AppSettings } from "@todoke/local/base/app";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { print } from "@todoke/local/commands/terminal";
@@ -99,7 +101,10 @@ async function runBundle(
         error,
       );
     }
-    await config.run();
+    await runWithUnawaitedWork(
+      () => config.run(),
+      (error) => describeCertainMistake(error, hasOnlyAws, declarations) !== undefined,
+    );
     const files = [...bundle.sources, ...listEnvFiles(root, stage)];
     return { root, stage, app, hasOnlyAws, files, declarations };
   } catch (error) {
@@ -116,6 +121,29 @@ async function runBundle(
           chooseAdvice(error, stage, countAwaitedCalls() > awaitedBefore);
     throw new UsageError([...declarations.warnings, cause].join("\n"));
   }
+}
+
+/**
+ * Also throws a mistake in work that the configuration has not awaited, such as a call in
+ * `forEach(async …)`. Any other error of such work stays unhandled, as does one that comes later.
+ */
+async function runWithUnawaitedWork(
+  run: () => unknown,
+  isMistake: (error: unknown) => boolean,
+): Promise<void> {
+  const leaveUnhandled = keepCatchingErrors((error: unknown) => void Promise.reject(error));
+  const mistakes: unknown[] = [];
+  let hasEnded = false;
+  try {
+    await catchBackgroundErrors(run, (error) =>
+      !hasEnded && isMistake(error) ? mistakes.push(error) : leaveUnhandled(error),
+    );
+    // Node reports an unhandled rejection before the next turn of the event loop.
+    await nextTurn();
+  } finally {
+    hasEnded = true;
+  }
+  if (mistakes.length > 0) throw mistakes[0];
 }
 
 /**

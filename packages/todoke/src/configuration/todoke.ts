@@ -58,7 +58,8 @@ export function declareTodoke(
   declareOwn: DeclareOwn,
 ): LinkDefinition {
   const { name, instance, args = {} } = resource;
-  const { components, outputs, warn, located } = declarations;
+  const { components, outputs, warn, located, causes } = declarations;
+  const earlierCauses = causes.length;
 
   function report(subject: string, warnings: readonly string[], fault: string | undefined) {
     const at = new Error();
@@ -200,6 +201,7 @@ export function declareTodoke(
     ...declareSweeper(transform.sweeper),
     subscribers: new Map(),
     partTransforms,
+    causes: [],
   };
   components.push(component);
 
@@ -223,7 +225,9 @@ export function declareTodoke(
   if (!args.inbox) declareChild("Dynamo", "Inbox", "inbox", ownTables.ProcessedEvents);
   declareChild("Dynamo", "Ops", "ops", ownTables.Ops);
   declareChild("Dynamo", "DeadLetterRows", "deadLetters", ownTables.TodokeDeadLetters);
+  component.causes.push(...causes.slice(earlierCauses));
   subscribeByInstance.set(instance, (subscriber, subscriberArgs) => {
+    const causesBefore = causes.length;
     const isRepeated = components.some(({ subscribers }) => subscribers.has(subscriber));
     const warnings = [
       ...listSubscriberWarnings(subscriberArgs),
@@ -244,6 +248,7 @@ export function declareTodoke(
     const queue = declarePart("Queue", `${subscriber}Queue`, queueArgs, transforms.queue, instance);
     component.subscribers.set(subscriber, { ...declared, queue });
     declarePart("Dynamo", toInboxLinkName(subscriber), subscriberInbox, transforms.inbox);
+    component.causes.push(...causes.slice(causesBefore));
     return declared.resource.instance;
   });
   // `Unknown` is a value that only AWS has. If the component does not run here, a function that

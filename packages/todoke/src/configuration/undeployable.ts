@@ -28,6 +28,7 @@ export function describeCertainMistake(
   hasOnlyAws: boolean,
   { locator, located, missingMembers }: Declarations,
 ): string | undefined {
+  if (error instanceof Undeployable) return error.message;
   const line = locator.findThrowingLine(error);
   // A library may fail only because it is bundled here, and not by SST.
   if (line === undefined) return undefined;
