@@ -103,3 +103,17 @@ test("a mock needs neither an agent nor a socket", async () => {
   const client = withIdleLimit(new DynamoDBClient({ ...settings, requestHandler: { handle } }));
   expect(await client.send(new ListTablesCommand({}))).toMatchObject({ TableNames: ["Inbox"] });
 });
+
+test("a mock of the client's class needs no settings", () => {
+  const mock = {};
+  expect(withIdleLimit(mock)).toBe(mock);
+});
+
+test("a later spy on the handler's class gets the call", async () => {
+  const { settings } = await start();
+  const client = withIdleLimit(new DynamoDBClient(settings));
+  const spy = vi.spyOn(Object.getPrototypeOf(client.config.requestHandler), "handle");
+  onTestFinished(() => spy.mockRestore());
+  spy.mockRejectedValue(new Error("mocked"));
+  await expect(client.send(new ListTablesCommand({}))).rejects.toThrow("mocked");
+});

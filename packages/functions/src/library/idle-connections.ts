@@ -12,7 +12,7 @@ import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
  */
 const MAX_IDLE_MILLISECONDS = 5_000;
 
-type SdkClient = { readonly config: Pick<DynamoDBClient["config"], "requestHandler"> };
+type SdkClient = { readonly config?: Pick<DynamoDBClient["config"], "requestHandler"> };
 
 /**
  * Makes one of Todoke's own clients close its idle connections before each attempt of a call.
@@ -27,8 +27,12 @@ type SdkClient = { readonly config: Pick<DynamoDBClient["config"], "requestHandl
  * @returns the same client
  */
 export function withIdleLimit<Client extends SdkClient>(client: Client): Client {
-  const handler = client.config.requestHandler;
-  const handle = handler.handle.bind(handler);
+  const handler = client.config?.requestHandler;
+  // An app's test may replace the client's class, or put a spy on the handler's class later.
+  if (handler?.handle === undefined) return client;
+  const original: Pick<typeof handler, "handle"> = Object.hasOwn(handler, "handle")
+    ? { handle: handler.handle }
+    : Object.getPrototypeOf(handler);
   const usedAt = new WeakMap<Socket, number>();
 
   handler.handle = async (request, options) => {
@@ -40,7 +44,7 @@ export function withIdleLimit<Client extends SdkClient>(client: Client): Client 
       // Without this, the socket stays in the pool until it has closed, and this request can get it.
       socket.emit("agentRemove");
     }
-    const result = await handle(request, options);
+    const result = await original.handle.call(handler, request, options);
     // The request's start counts, because a response can be read after a freeze. A mock's response
     // may have no socket.
     const socket: Socket | undefined = result.response.body?.socket;
