@@ -282,7 +282,7 @@ describe("beside a running system", () => {
       status: 7,
       stdout: "src\na b|$HOME|--|--help|input",
       stderr: expect.stringMatching(
-        /^Only AWS knows .*Resource.Uploads.name, Resource.Site.url\n$/,
+        /^Only AWS knows [^:]*: Resource.Other, Resource.Uploads.name, Resource.Site.url\n$/,
       ),
     });
   });

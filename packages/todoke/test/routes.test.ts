@@ -1,6 +1,9 @@
+import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { text } from "node:stream/consumers";
 import { writeInto } from "@todoke/testing/manual";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { signedRequest } from "../src/try/signed-request.ts";
@@ -298,6 +301,25 @@ describe("todoke start", () => {
   });
 });
 
+test("Ctrl-C while the routes are bundled causes no warning of them", async () => {
+  // The route's plugin never ends its build, so the signal arrives during that.
+  write(
+    "waits.mjs",
+    'export default [{ name: "waits", setup: (build) => build.onStart(() => new Promise(() => console.log("bundling"))) }];',
+  );
+  write("infra/events.ts", infra.replace('route("Api", {', '$& nodejs: { plugins: "waits.mjs" },'));
+  onTestFinished(() => write("infra/events.ts", infra));
+  const args = [join(app, "node_modules/todoke/cli.js"), "start", "--fresh"];
+  const child = spawn(process.execPath, args, { cwd: app, detached: true });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const errors = text(child.stderr);
+  for await (const line of createInterface(child.stdout)) {
+    // A terminal sends the signal to the whole process group, which includes esbuild.
+    if (line === "bundling") process.kill(-Number(child.pid), "SIGINT");
+  }
+  expect(await errors).not.toContain("The route");
+});
+
 describe("todoke start --once", () => {
   const once = (flags = "") =>
     todoke(app, `start --once --fresh --input events.jsonl${flags}`).ended;
@@ -362,7 +384,9 @@ describe("todoke start --once", () => {
     expect(output).toMatch(
       /Audit cannot start, so its queue keeps 1 notification.*Its own inbox is Resource.AuditInbox/,
     );
-    expect(output).toMatch(/subscriber Mail does not start.*handler is .*Its file exports main$/m);
+    expect(output).toMatch(
+      /subscriber Mail does not start.*handler is .*exports main \(in packages.*mail.ts\)$/m,
+    );
     expect(status).toBe(1);
   });
 });

@@ -165,6 +165,7 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
   const subscribers = collectSubscribers(app);
   const toDisplayName = (from: string) =>
     subscribers[toDeclaredName(from)]?.shownAs ?? toDeclaredName(from);
+  const printProblem = createProblemPrinter();
   return startSystem({
     app: { ...withChosenSubscribers(app, flags), ...(flags.once && { routes: {} }) },
     stateDirectory: resolve(flags.state),
@@ -181,7 +182,10 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
     redeliverySeconds: 1,
     sweepIntervalSeconds: flags.once ? 3 : 30,
     watch: !flags.once,
-    onProblem: createProblemPrinter(),
+    onProblem(problem, error) {
+      // The signal that ends the run also reaches child processes, whose errors then mean nothing.
+      if (error === undefined || !ending.signal.aborted) printProblem(problem, error);
+    },
     onMismatch: printLogged,
     onLogOpened(log) {
       log.onOutcome(createFailurePrinter(logFile));

@@ -1,6 +1,6 @@
 // Names the local system's Lambda functions, creates their processes, and restarts them when their
 // code changes.
-import { resolve } from "node:path";
+import { relative, resolve } from "node:path";
 import {
   type App,
   type AppFunction,
@@ -94,6 +94,7 @@ export function createFunctions(options: FunctionsOptions) {
     createWorker({
       ...workerOptions,
       label: toLabel(functionName, definition),
+      source: relative(".", definition.module),
       handler: definition.export,
       runtime: definition.runtime,
       environment: {

@@ -55,7 +55,9 @@ if (process.env.AWS_LAMBDA_LOG_LEVEL) {
 // which is thousands of characters long.
 process.on("uncaughtException", async (error, origin) => {
   const isRejection = origin === "unhandledRejection";
-  await report({ kind: "uncaught", error: toHandlerError(error), isRejection });
+  // The message of a failed `fetch` has no reason. Its cause has.
+  const cause = error?.cause instanceof Error ? error.cause.message || error.cause.code : undefined;
+  await report({ kind: "uncaught", error: toHandlerError(error), cause, isRejection });
   process.exit(1);
 });
 
@@ -93,12 +95,14 @@ async function loadHandler() {
     const loaded = await import(pathToFileURL(bundleFile).href);
     const exported = bundleFile.endsWith(".cjs") ? loaded.default : loaded;
     const { [name]: handler } = exported;
-    if (typeof handler !== "function") {
+    if (handler === undefined) {
       throw createRuntimeError(
         "HandlerNotFound",
         `${name} is undefined or not exported. Its file exports ${Object.keys(exported).join(", ") || "nothing"}`,
       );
     }
+    if (typeof handler !== "function")
+      throw createRuntimeError("HandlerNotFound", `${name} is not a function`);
     if (handler.length >= 3 && refusesCallbacks()) {
       throw createRuntimeError(
         "CallbackHandlerDeprecated",

@@ -18,6 +18,8 @@ export interface WorkerOptions {
   readonly name: string;
   /** The function as the user knows it, such as "subscriber Mail". @default name */
   readonly label?: string;
+  /** The file that exports the handler. It is named if that export is wrong. */
+  readonly source?: string;
   readonly bundle: string;
   /** What the bundle exports it as. @default "handler" */
   readonly handler?: string | undefined;
@@ -69,11 +71,15 @@ export function describeError({ errorType, errorMessage, stackTrace }: HandlerEr
 export class InitFailed extends UsageError {
   override readonly name = "InitFailed";
 
-  constructor({ name, label = name }: Pick<WorkerOptions, "name" | "label">, error: HandlerError) {
+  constructor(
+    { name, label = name, source }: Pick<WorkerOptions, "name" | "label" | "source">,
+    error: HandlerError,
+  ) {
     const { errorType, errorMessage } = error;
     const [, missing] = /"(.+?)" is not linked/.exec(errorMessage) ?? [];
     const advice = missing === undefined ? "" : `. ${describeLinkFix(name, missing)}`;
-    super(`The ${label} does not start. ${describeError(error)}${advice}`, {
+    const place = source && errorType === "Runtime.HandlerNotFound" ? ` (in ${source})` : "";
+    super(`The ${label} does not start. ${describeError(error)}${place}${advice}`, {
       cause: { errorType, errorMessage },
     });
   }
@@ -116,13 +122,21 @@ export interface Worker {
   stop(): Promise<void>;
 }
 
+/** An error that no code has caught. The process ends after this report. */
+interface UncaughtReport {
+  readonly kind: "uncaught";
+  readonly error: HandlerError;
+  /** The message of the error's `cause`. */
+  readonly cause?: string | undefined;
+  readonly isRejection: boolean;
+}
+
 /** The messages that `lambda-runtime.mjs` sends over the IPC channel. */
 export type Report =
   | { readonly kind: "ready" }
   | { readonly kind: "open-request"; readonly request: string }
   | { readonly kind: "init-failed"; readonly error: HandlerError }
-  /** An error that no code has caught. The process ends after this report. */
-  | { readonly kind: "uncaught"; readonly error: HandlerError; readonly isRejection: boolean }
+  | UncaughtReport
   /** The child serialises the result, because that can fail in Lambda's runtime too. */
   | { readonly kind: "returned"; readonly json: string; readonly cpuMicroseconds: number }
   | { readonly kind: "threw"; readonly error: HandlerError; readonly cpuMicroseconds: number };
@@ -163,10 +177,10 @@ export function createWorker(options: WorkerOptions): Worker {
   const reportOpenRequest = (request: string, logged: readonly string[]) => {
     if (!logged.some(isGiveUp)) options.onOpenRequest?.(request);
   };
-  const onUncaught = (error: HandlerError, isRejection: boolean) => {
+  const onUncaught = ({ error, cause, isRejection }: UncaughtReport) => {
     if (!isReady) return ready.reject(new InitFailed(options, error));
     const heading = isRejection ? "Unhandled Promise Rejection" : "Uncaught Exception";
-    onLog(`${heading}: ${describeError(error)}`);
+    onLog(`${heading}: ${describeError(error)}${cause ? `. Its cause: ${cause}` : ""}`);
     // Its invocation has failed, even if it answers before the process has ended.
     ending ??= "killed";
   };
@@ -175,7 +189,7 @@ export function createWorker(options: WorkerOptions): Worker {
       isReady = true;
       ready.resolve();
     } else if (report.kind === "init-failed") ready.reject(new InitFailed(options, report.error));
-    else if (report.kind === "uncaught") onUncaught(report.error, report.isRejection);
+    else if (report.kind === "uncaught") onUncaught(report);
     else if (report.kind === "open-request") setImmediate(reportOpenRequest, report.request, lines);
     // Ignore an answer that raced with `kill()`, which guarantees a crash.
     else if (ending !== undefined) return;
@@ -431,6 +445,15 @@ export function createPool(options: PoolOptions) {
     startsInProgress -= 1;
   };
 
+  let lastCheck = Promise.resolve();
+  const checkStart = async (report: typeof onProblem) => {
+    if (stopping.signal.aborted || [...workers].some(({ hasEnded }) => !hasEnded)) return;
+    await startWorker().catch((error: unknown) => {
+      if (!stopping.signal.aborted && !(error instanceof StartInterrupted))
+        report(describeFailedStart(error), error);
+    });
+  };
+
   const acquire = async (signal = stopping.signal) => {
     const cancelSignal = AbortSignal.any([signal, stopping.signal]);
     cancelSignal.throwIfAborted();
@@ -461,13 +484,13 @@ export function createPool(options: PoolOptions) {
     },
     /** Starts the first environment. @throws InitFailed */
     warm: startWorker,
-    /** Starts an environment if none runs, without invoking it. A failure goes to `report`. */
-    async checkStart(report = onProblem): Promise<void> {
-      if (stopping.signal.aborted || [...workers].some(({ hasEnded }) => !hasEnded)) return;
-      await startWorker().catch((error: unknown) => {
-        if (!stopping.signal.aborted && !(error instanceof StartInterrupted))
-          report(describeFailedStart(error), error);
-      });
+    /**
+     * Starts an environment if none runs, without invoking it. A failure goes to `report`. It waits
+     * for an earlier check, whose environment may still be loading.
+     */
+    checkStart(report = onProblem): Promise<void> {
+      lastCheck = lastCheck.then(() => checkStart(report));
+      return lastCheck;
     },
     /**
      * Reserves a ready environment. A failed start is retried with backoff while a caller waits.

@@ -3,6 +3,7 @@
 import { statSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { buffer } from "node:stream/consumers";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { isLoopback } from "@todoke/api/local-origin";
 import type { Route } from "../base/app.ts";
 import { close, listen } from "../base/server.ts";
@@ -129,9 +130,11 @@ function createRouteRunner(name: string, onProblem: OnProblem) {
     /** Warns if the function cannot be bundled or started. */
     async check(host: RouteHost) {
       if (isStopped) return;
-      const version = await loadLatest(host).catch((error: unknown) => {
-        if (!isStopped)
-          onProblem(`Warning: The route ${name} cannot be bundled. ${messageOf(error)}`);
+      const version = await loadLatest(host).catch(async (error: unknown) => {
+        // Ctrl-C also ends esbuild's process. One turn later, this process has seen that signal.
+        await nextTurn();
+        if (isStopped) return;
+        onProblem(`Warning: The route ${name} cannot be bundled. ${messageOf(error)}`, error);
       });
       await version?.pool.checkStart(onProblem);
     },

@@ -148,6 +148,7 @@ describe("an execution environment", () => {
       'Promise.reject(new Error("no key")); await new Promise((end) => setTimeout(end, 5_000))',
       "Error: no key",
     ],
+    ["exports an object", "export const handler = {}", "handler is not a function"],
     ["ends its process", "process.exit(3)", "its process ended before it was ready"],
   ])("does not start if the module %s", async (_, source, why) => {
     await expect(workerOf(source).worker.start()).rejects.toThrow(why);
@@ -161,11 +162,13 @@ describe("an execution environment", () => {
     onTestFinished(() => spy.mockRestore());
     spy.mockImplementation(function (this: ChildProcess, ...event: unknown[]) {
       if (event[0] === "message" || event[0] === "disconnect") {
-        if (this.exitCode !== null) return Reflect.apply(emit, this, event);
-        return held.push(event) > 0;
+        if (this.exitCode === null) held.push(event);
+        else setImmediate(() => Reflect.apply(emit, this, event));
+        return true;
       }
       const result = Reflect.apply(emit, this, event);
-      if (event[0] === "exit") for (const late of held.splice(0)) Reflect.apply(emit, this, late);
+      if (event[0] === "exit")
+        for (const late of held) setImmediate(() => Reflect.apply(emit, this, late));
       return result;
     });
     const { worker } = workerOf('throw new Error("no table")');
@@ -173,17 +176,21 @@ describe("an execution environment", () => {
   });
 
   test.each([
-    ["Unhandled Promise Rejection", 'Promise.reject(new RangeError("late"))'],
-    ["Uncaught Exception", 'setImmediate(() => { throw new RangeError("late"); })'],
+    ["Unhandled Promise Rejection", "Promise.reject(error)"],
+    ["Uncaught Exception", "setImmediate(() => { throw error; })"],
   ])("%s ends it, with one short line", async (heading, code) => {
     const { worker, log } = workerOf(
-      `const long = "${"x".repeat(9_000)}"; export const handler = async () => { ${code}; await new Promise(setImmediate); }`,
+      `const long = "${"x".repeat(9_000)}"; const error = new RangeError("late", { cause: new Error("refused") }); export const handler = async () => { ${code}; await new Promise(setImmediate); }`,
     );
     await worker.start();
     expect(await worker.invoke({})).toEqual({ kind: "crashed" });
     await expect
       .poll(() => log)
-      .toEqual([expect.stringMatching(`^${heading}: RangeError: late \\(at .*\\d.mjs:1\\)$`)]);
+      .toEqual([
+        expect.stringMatching(
+          `^${heading}: RangeError: late \\(at .*\\d.mjs:1\\). Its cause: refused$`,
+        ),
+      ]);
   });
 
   test("does not outlive its parent", async () => {
@@ -285,11 +292,20 @@ describe("a pool", () => {
     ]);
 
     const { pool, onProblem } = poolOf("await new Promise(() => {})");
-    const killed = pool.checkStart();
-    pool.workers[0]?.kill();
-    await killed;
-    await Promise.all([pool.checkStart(), pool.stop()]);
+    for (const interrupt of [() => pool.workers[0]?.kill(), pool.stop]) {
+      const checking = pool.checkStart();
+      await expect.poll(() => pool.workers.filter(({ hasEnded }) => !hasEnded)).toHaveLength(1);
+      await interrupt();
+      await checking;
+    }
     expect(onProblem).not.toHaveBeenCalled();
+  });
+
+  test("a check waits for one whose environment is still loading", async () => {
+    const { pool, onProblem } = poolOf('throw new Error("no key")');
+    void pool.checkStart();
+    await pool.checkStart();
+    expect(onProblem).toHaveBeenCalled();
   });
 
   test("retries a failed start while a caller waits", async () => {
