@@ -302,10 +302,10 @@ describe("todoke start", () => {
 });
 
 test("Ctrl-C while the routes are bundled causes no warning of them", async () => {
-  // The route's plugin never ends its build, so the signal arrives during that.
+  // Ctrl-C also ends esbuild's process. This build fails at once then, before the system has stopped.
   write(
     "waits.mjs",
-    'export default [{ name: "waits", setup: (build) => build.onStart(() => new Promise(() => console.log("bundling"))) }];',
+    'console.log("bundling"); await new Promise((_, fail) => process.once("SIGINT", fail));',
   );
   write("infra/events.ts", infra.replace('route("Api", {', '$& nodejs: { plugins: "waits.mjs" },'));
   onTestFinished(() => write("infra/events.ts", infra));
@@ -314,7 +314,7 @@ test("Ctrl-C while the routes are bundled causes no warning of them", async () =
   onTestFinished(() => void child.kill("SIGKILL"));
   const errors = text(child.stderr);
   for await (const line of createInterface(child.stdout)) {
-    // A terminal sends the signal to the whole process group, which includes esbuild.
+    // A terminal sends the signal to the whole process group.
     if (line === "bundling") process.kill(-Number(child.pid), "SIGINT");
   }
   expect(await errors).not.toContain("The route");
