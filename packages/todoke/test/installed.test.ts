@@ -18,10 +18,10 @@ const home = join(app, "node_modules/todoke");
 const [, example = ""] =
   /async run\(\) \{(.*)^ {2}\},/ms.exec(block("getting-started.md", "// sst.config.ts")) ?? [];
 
-const configuration = (run: string): string => `
+const configuration = (run: string, providers = ""): string => `
   /// <reference path="./.sst/platform/config.d.ts" />
   export default $config({
-    app: () => ({ name: "shop", home: "aws", providers: { aws: { region: "ap-northeast-1" } } }),
+    app: () => ({ name: "shop", home: "aws", providers: { aws: { region: "ap-northeast-1" }, ${providers} } }),
     async run() {
       ${run}
     },
@@ -68,7 +68,7 @@ describe("without AWS", () => {
       new stripe.Product("Tea", { name: (await aws.ssm.getParameter({})).value });
       orgId.then((it) => it.orgId);
       return { url, queue: invoices.queue.url };`;
-    write("sst.config.ts", configuration(config));
+    write("sst.config.ts", configuration(config, 'mongodbatlas: "3", stripe: "0"'));
     write("invoices.jsonl", JSON.stringify([invoice("I-1"), invoice("I-2")]));
     write(".env", "SST_SECRET_Greeting=hello\n");
     write(
