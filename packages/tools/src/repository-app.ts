@@ -42,7 +42,7 @@ export async function readRepository(
   }
 }
 
-/** The missing file of a subscriber that this run leaves out counts as any other failure. */
+/** If a flag leaves out the subscriber whose file is missing, the plain example runs instead. */
 function mustStop(error: unknown, { noSubscribers, skipSubscribers }: Flags): boolean {
   if (!(error instanceof Undeployable)) return false;
   const { subscriber } = error;

@@ -471,6 +471,7 @@ describe("a mistake", () => {
     'orders.subscribe("Mail", { handler: "b.handler", bundle: new sst.aws.Bucket("B").name });',
     'orders.subscribe("Mail", { handler: `src/${(await aws.getRegion()).name}.handler` });',
     "orders.on;\nprocess.env.on();",
+    "orders.on ?? process.env.NOT_SET.length; process.env.NOT_SET.length;",
   ])("%s fails here, but may work in a deploy", async (code) => {
     const error = await failureOf(code);
     expect(error).toBeInstanceOf(UsageError);
@@ -501,6 +502,7 @@ describe("a mistake", () => {
       onlyAws,
       /limit is not defined/,
     ],
+    ["orders.qeue.url;", onlyAws, /^Warning: Todoke has no member qeue. A deploy fails .*:6\)$/],
     ['await import("sloppy");', onlyAws, /implicit is not defined/],
     [
       'new sst.aws.Function("Api", { handler: "b.handler", url: true, link: [orders] });',

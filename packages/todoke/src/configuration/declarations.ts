@@ -101,6 +101,8 @@ export function createDeclarations(locator: Locator) {
     causes,
     /** Each read of a member that a Todoke component does not have. */
     missingMembers,
+    /** The missing members that are stand-ins in this run, because an earlier run has failed on them. */
+    replacedMembers: new Set<string>(),
     warn,
     located,
     locator,

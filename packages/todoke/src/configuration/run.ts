@@ -16,7 +16,12 @@ import { APPLY_MILLISECONDS } from "./outputs.ts";
 import { readProviderNames } from "./providers.ts";
 import { isEnvFile, listEnvFiles } from "./secrets.ts";
 import { countAwaitedCalls } from "./stand-ins.ts";
-import { describeCertainMistake, findUndefinedName, Undeployable } from "./undeployable.ts";
+import {
+  describeCertainMistake,
+  findUndefinedName,
+  listMissingMembersAt,
+  Undeployable,
+} from "./undeployable.ts";
 
 export interface Configuration {
   /** The app's folder. */
@@ -45,7 +50,7 @@ export async function runConfiguration(root: string, stage: string): Promise<Con
   // A variable that is already set is kept, so the first file wins.
   for (const file of listEnvFiles(root, stage).filter(isEnvFile)) process.loadEnvFile(file);
   const slowTimer = setTimeout(print, APPLY_MILLISECONDS, STILL_RUNNING);
-  return runBundle(bundle, root, stage, new Map()).finally(() => {
+  return runBundle(bundle, root, stage, new Map(), new Map()).finally(() => {
     clearTimeout(slowTimer);
     rmSync(bundle.file);
   });
@@ -67,18 +72,22 @@ export async function runInFolder<Result>(
 /**
  * Runs `app()` and `run()` of the bundled configuration. SST gives each provider a global, whose
  * name only SST knows. So if the configuration fails on a global that is not defined, it runs again
- * with a stand-in for that name.
+ * with a stand-in for that name. The same happens if it fails on a member that Todoke lacks, as in
+ * `events.qeue.url`, so that its subscribers still run.
  *
  * @param undefinedNames the globals that were not defined in earlier runs, each with its error
+ * @param unknownMembers the same for the members of Todoke
  */
 async function runBundle(
   bundle: Bundle,
   root: string,
   stage: string,
   undefinedNames: ReadonlyMap<string, unknown>,
+  unknownMembers: ReadonlyMap<string, unknown>,
 ): Promise<Configuration> {
   const declarations = createDeclarations(bundle.locator);
   for (const warning of bundle.warnings) declarations.warnings.add(warning);
+  for (const name of unknownMembers.keys()) declarations.replacedMembers.add(name);
   const { variables, moduleOf, providerOf } = createGlobals(declarations, root);
   const provide = (name: string) => Object.assign(globalThis, { [name]: providerOf(name) });
   Object.assign(globalThis, variables, { [MODULES_GLOBAL]: moduleOf });
@@ -105,6 +114,9 @@ async function runBundle(
       () => config.run(),
       (error) => describeCertainMistake(error, hasOnlyAws, declarations) !== undefined,
     );
+    // Only now is it known that these members have caused the earlier failures.
+    for (const [name, error] of unknownMembers)
+      declarations.warn(`Todoke has no member ${name}. A deploy fails`, error);
     const files = [...bundle.sources, ...listEnvFiles(root, stage)];
     return { root, stage, app, hasOnlyAws, files, declarations };
   } catch (error) {
@@ -113,7 +125,18 @@ async function runBundle(
     // The missing global may be a provider's. Learn its name from the error, and run again.
     const name = findUndefinedName(error);
     if (name && !undefinedNames.has(name))
-      return runBundle(bundle, root, stage, new Map([...undefinedNames, [name, error]]));
+      return runBundle(
+        bundle,
+        root,
+        stage,
+        new Map([...undefinedNames, [name, error]]),
+        unknownMembers,
+      );
+    const member = listMissingMembersAt(error, declarations).at(-1);
+    if (member !== undefined) {
+      const withMember = new Map([...unknownMembers, [member, error]]);
+      return runBundle(bundle, root, stage, undefinedNames, withMember);
+    }
     const cause =
       error instanceof UsageError
         ? error.message

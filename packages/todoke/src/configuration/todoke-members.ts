@@ -22,10 +22,11 @@ const isMember = (key: string): boolean =>
  * @returns the end of a component's prototype chain. Each of these members is a stand-in. Any other
  * is undefined, as in a deploy, so that a misspelled `subscribe` throws.
  */
-export const createOtherMembers = ({ missingMembers }: Declarations): object =>
+export const createOtherMembers = ({ missingMembers, replacedMembers }: Declarations): object =>
   new Proxy(anything, {
     get(target, key, receiver) {
-      if (typeof key === "symbol" || isMember(key)) return Reflect.get(target, key, receiver);
+      if (typeof key === "symbol" || isMember(key) || replacedMembers.has(key))
+        return Reflect.get(target, key, receiver);
       missingMembers.push({ name: key, at: new Error() });
       return undefined;
     },
