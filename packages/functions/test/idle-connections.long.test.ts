@@ -46,17 +46,19 @@ beforeAll(async () => {
   };
 });
 
+/** Only a pause moves the function's clock. So on a slow machine, no connection becomes idle too early. */
+const STOP_CLOCK = "--import=data:text/javascript,Date.now=(time=>()=>time)(Date.now())";
+
 async function startFunction(bundle: keyof typeof entries, handler: string, variables = {}) {
   const endpoint = aws.gateway.endpointFor(handler);
   const front = await startTlsFront(endpoint, certificate);
-  let now = Date.now();
+  let aheadMilliseconds = 0;
   const worker = createWorker({
     name: handler,
     bundle: bundles[bundle].file,
     handler,
     timeoutMilliseconds: 60_000,
-    // Each invocation starts at `now`, however slow this machine is.
-    aheadMilliseconds: () => now - Date.now(),
+    aheadMilliseconds: () => aheadMilliseconds,
     environment: {
       ...buildHandlerEnvironment(aws.messaging, endpoint),
       ...buildComponentLink(aws.messaging, {}),
@@ -66,6 +68,7 @@ async function startFunction(bundle: keyof typeof entries, handler: string, vari
         OpsTokens: { value: "[]" },
       }),
       TODOKE_RELAY_TO: "consumer",
+      NODE_OPTIONS: STOP_CLOCK,
       ...front.environment,
       ...variables,
     },
@@ -76,7 +79,7 @@ async function startFunction(bundle: keyof typeof entries, handler: string, vari
   });
   await worker.start();
   const pause = (seconds: number) => {
-    now += seconds * 1_000;
+    aheadMilliseconds += seconds * 1_000;
   };
   return { front, worker, pause };
 }
