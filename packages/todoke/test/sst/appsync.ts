@@ -1,14 +1,12 @@
 // The part of AppSync Events that joins `sst dev` and its stub: both subscribe on a WebSocket, and
 // publish over HTTP. https://docs.aws.amazon.com/appsync/latest/eventapi/event-api-websocket-protocol.html
-import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:https";
-import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
-import { promisify } from "node:util";
 import { listen } from "@todoke/local/base/server";
+import { createCertificate } from "@todoke/testing/tls-front";
 
 interface Subscription {
   readonly socket: Duplex;
@@ -23,13 +21,9 @@ interface Subscription {
  * @returns the variables with which SST's programs find it and trust it
  */
 export async function startAppSync(folder: string) {
-  const [key, certificate] = [join(folder, "key.pem"), join(folder, "certificate.pem")];
-  await promisify(execFile)("openssl", [
-    ...["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=test"],
-    ...["-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate],
-  ]);
+  const { keyFile, certificateFile } = await createCertificate(folder);
   const subscriptions = new Set<Subscription>();
-  const tls = { key: readFileSync(key), cert: readFileSync(certificate) };
+  const tls = { key: readFileSync(keyFile), cert: readFileSync(certificateFile) };
   const server = createServer(tls, async (request, response) => {
     // A stub can be killed in the middle of a request.
     const body = await text(request).catch(() => "");
@@ -63,7 +57,7 @@ export async function startAppSync(folder: string) {
     });
   });
   const port = await listen(server);
-  return { AWS_ENDPOINT_URL_APPSYNC: `https://127.0.0.1:${port}`, SSL_CERT_FILE: certificate };
+  return { AWS_ENDPOINT_URL_APPSYNC: `https://127.0.0.1:${port}`, SSL_CERT_FILE: certificateFile };
 }
 
 // As much of WebSocket as SST uses: https://www.rfc-editor.org/rfc/rfc6455#section-5.2
