@@ -3,6 +3,7 @@
 
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { createConversions } from "electrodb";
+import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
 import { batchGet, type ReadOptions, type TableClient } from "../dynamodb/get-items.ts";
@@ -44,7 +45,7 @@ export async function findRows(
 ): Promise<ReadonlyMap<string, InboxRow>> {
   // A dead letter's id may be invalid as a key, which would fail the whole request.
   const ids = [...eventIds].filter(
-    (id) => id !== "" && Buffer.byteLength(id) <= 2_048 && !isReceiptKey(id),
+    (id) => id !== "" && Buffer.byteLength(id) <= limits.partitionKeyBytes && !isReceiptKey(id),
   );
   const items = await findItems(inbox, ids, options);
   return new Map([...items].map(([id, item]) => [id, readRow(item)]));

@@ -6,7 +6,7 @@ import {
   type UpdateItemOutput as Updated,
 } from "@aws-sdk/client-dynamodb";
 import { errorName } from "../base/errors.ts";
-import { daysToSeconds } from "../base/limits.ts";
+import { daysToSeconds, limits } from "../base/limits.ts";
 import { isoTime } from "../base/time.ts";
 import { queryAll } from "../dynamodb/pages.ts";
 import type { LostWorkColumns } from "../ops/columns.ts";
@@ -167,7 +167,7 @@ export async function findLostWork(
 ): Promise<Stored<LostWorkColumns> | undefined> {
   const row = kinds.lostWork.row(subscriber, code, event_type);
   // DynamoDB refuses a longer key.
-  return Buffer.byteLength(row.id) > 1_024 ? undefined : getOpsRow(row, table);
+  return Buffer.byteLength(row.id) > limits.sortKeyBytes ? undefined : getOpsRow(row, table);
 }
 
 /** The write for the audit entry's transaction. It fails if the warnings up to that time are already marked. */
