@@ -84,16 +84,14 @@ test("counts are stacked bars with a shade each, and a deploy is a mark below th
   const chart = page.getByRole("region", { name: "Recorded and sent" });
   await says(chart, "Total Recorded 3,000 Sent by consumer 2,000 Sent by sweeper 1,000");
   const bar = chart.locator(".bar").last();
-  const [consumer, sweeper] = [bar.locator(".fill-1"), bar.locator(".fill-3")];
+  const [consumer, sweeper] = [bar.locator(".fill-solid"), bar.locator(".fill-striped")];
   const [whole, lower, upper] = await Promise.all([boxOf(bar), boxOf(consumer), boxOf(sweeper)]);
   expect(lower.height).toBeCloseTo(whole.height / 2, 0);
   expect(upper.bottom).toBeCloseTo(lower.y, 0);
   expect(upper.y).toBeCloseTo(whole.y, 0);
-  const style = (series: string, name: string) =>
-    page.evaluate(
-      `getComputedStyle(document.querySelector(".bar ${series}")).getPropertyValue("${name}")`,
-    );
-  expect(await style(".fill-3", "--shade")).not.toBe(await style(".fill-1", "--shade"));
+  const backgroundOf = (series: string) =>
+    page.evaluate(`getComputedStyle(document.querySelector(".bar ${series}")).background`);
+  expect(await backgroundOf(".fill-striped")).not.toBe(await backgroundOf(".fill-solid"));
   expect(await page.getByText("Last deploy").count()).toBe(1);
 
   const deploy = await boxOf(chart.getByRole("img").locator(".mark-deploy"));
@@ -102,7 +100,19 @@ test("counts are stacked bars with a shade each, and a deploy is a mark below th
   expect(deploy.x + deploy.width / 2).toBeCloseTo(second.x + second.width / 2, 0);
 
   // One dead letter beside 1,000 other events.
-  expect((await boxOf(page.locator(".bar .fill-bad"))).height).toBeGreaterThanOrEqual(2);
+  expect((await boxOf(page.locator(".bar .fill-above"))).height).toBeGreaterThanOrEqual(2);
+});
+
+test("dead letters stand above Recorded, because they are not recorded", async () => {
+  const counts = { ...nothing, recorded: 60, sent_consumer: 20, dead_lettered: 30 };
+  const page = await openCharts(
+    {},
+    { ...metrics, points: [{ ...counts, at: at(0) }], total: counts },
+  );
+  const recorded = await boxOf(page.locator(".bar .fill-behind"));
+  const letters = await boxOf(page.locator(".bar .fill-above"));
+  expect(letters.bottom).toBeLessThanOrEqual(recorded.y);
+  expect(letters.y).toBeGreaterThanOrEqual((await boxOf(page.locator(".bar"))).y);
 });
 
 test("a minute in which nothing was sent has no time to send, which is not a zero", async () => {

@@ -37,10 +37,13 @@ test("order 10100 sent again with other data: another version was sent, this one
   await send([order("10100", { freight: 900 })]);
   await untilOpen(1);
   const page = await open("/dead-letters");
-  await says(region(page, "List"), /Open 10100 .* Another version was sent. This one was not./);
+  await says(
+    region(page, "List"),
+    /Dead letter 10100 .* Another version was sent. This one was not./,
+  );
   await says(
     region(page, "Causes"),
-    /Same id, different data 1.*Ask which is right.*None for \d+s Since/,
+    /Same id, different data 1.*Ask which is right.*No new failures in the last \d+s Since/,
   );
   await page.getByRole("link", { name: /^Latest/ }).click();
   await says(page.getByRole("main"), /must keep their ids.*identity:/);
@@ -66,9 +69,9 @@ test("groups show a real error and its share, give each advice once, and notice 
   await putRows(system.clients.dynamodb, "Ops", [{ kind: "deploy", id: at, at, code_sha256: "" }]);
   await updatesTo(
     causes.getByRole("article", { name: "probe" }),
-    /No failure since the deploy of .*\. If it has the fix, redrive\. None since the deploy/,
+    /No failure since the deploy of .*\. If it has the fix, redrive\. No new failures since the deploy/,
   );
-  await says(causes.getByRole("article", { name: "Not JSON" }), "None for");
+  await says(causes.getByRole("article", { name: "Not JSON" }), "No new failures in the last");
 });
 
 test("opened from a card, the filter names the group, and nothing is there twice", async () => {
@@ -77,7 +80,7 @@ test("opened from a card, the filter names the group, and nothing is there twice
   const [{ id }] = (await act("GET", "/dead-letters/groups")).items;
   const page = await open(`/dead-letters?kind=dead_letter&group=${id}`);
   const cause = region(page, "Filters").getByLabel("Cause");
-  await says(region(page, "List"), /Redrive 2 .* Open a /);
+  await says(region(page, "List"), /Redrive 2 .* Dead letter a /);
   await expect.poll(() => cause.inputValue()).toBe("order.placed · Does not fit the schema");
   expect(
     (await textOf(page.getByRole("main"))).match(/Export CSV|is not a currency|Redrive \d/g),
@@ -153,6 +156,7 @@ test("redrive 240, half fail again: the page shows one number at every moment", 
   const page = await open("/dead-letters");
   await region(page, "List").getByRole("button", { name: "Redrive 240" }).click();
   await page.getByLabel("At most").selectOption("200 a second");
+  await says(page.getByRole("dialog"), "At this rate, the job takes at least 2s.");
   await confirm(page, "The outage is over", "Redrive 240");
   const disagreements: number[][] = [];
   const readPage = async () => {
@@ -292,10 +296,19 @@ test("each discard of dead letters warns that rows may be in Postgres", async ()
 
   const list = await open("/dead-letters");
   expect(await readDialog(list, "Discard 2 …")).toMatch(warning);
-  await list.getByRole("checkbox").first().check();
+  await list.getByLabel("Select half-done").check();
   expect(await readDialog(list, "Discard 1 …")).toMatch(warning);
+  // Nothing says that this one has rows in Postgres, so the details are folded.
+  await list.getByLabel("Select half-done").uncheck();
+  await list.getByLabel("Select other").check();
+  expect(await readDialog(list, "Discard 1 …")).toMatch(
+    /If the app writes to Postgres, rows may already be committed\. To confirm/,
+  );
+  await list.getByRole("button", { name: "Discard 1 …" }).click();
+  await list.getByText("If the app writes to Postgres").click();
+  await says(list.getByRole("dialog"), warning);
   const one = await open(`/dead-letters/${committed.id}`, { language: "ja", width: 390 });
-  expect(await readDialog(one, "1 件を破棄 …")).toMatch(
+  expect(await readDialog(one, "破棄 …")).toMatch(
     /コミット済み.*保存した通知がない.*todoke_receipts/,
   );
   const notifications = await open("/dead-letters?kind=undelivered");
@@ -319,4 +332,70 @@ test("a discard needs a typed confirmation, and can be undone", async () => {
   await page.getByRole("button", { name: "Restore 2 …" }).click();
   await confirm(page, "They were real", "Restore 2");
   await untilOpen(3);
+});
+
+test("the focus of a discard begins at the phrase, and the reason is next", async () => {
+  await putFailures(system.clients.dynamodb, [buildFailure("a"), buildFailure("b")]);
+  const page = await open("/dead-letters");
+  await page.getByRole("button", { name: "Discard 2 …" }).click();
+  await page.keyboard.type("discard 2");
+  await page.keyboard.press("Tab");
+  await page.keyboard.type("Test messages");
+  expect(await page.getByLabel("type exactly").inputValue()).toBe("discard 2");
+  expect(await page.getByLabel("Reason").inputValue()).toBe("Test messages");
+});
+
+test.for([
+  { language: "en", width: 1_440, actions: "Redrive … Correct and redrive … Discard …" },
+  { language: "ja", width: 390, actions: "再処理 … 修正して再処理 … 破棄 …" },
+] as const)("a dead letter has the head of an event: $language", async (looks) => {
+  await putFailures(system.clients.dynamodb, [{ ...buildFailure("cut"), reason: "not_json" }]);
+  const page = await open("/dead-letters?reason=not_json", looks);
+  await page.getByRole("link", { name: "cut", exact: true }).click();
+  const head = page.locator(".page-head");
+  await head.locator(".page-head-title .pill").waitFor();
+  expect(await textOf(head.locator(".page-head-actions > .button"))).toBe(looks.actions);
+  expect(await textOf(page.getByRole("main"))).not.toContain("not_json");
+  await page.locator(".raw summary").click();
+  await says(page.locator(".raw"), "not_json");
+
+  await head.locator(".button-main").click();
+  await says(page.getByRole("dialog"), /^(Redrive|再処理) cut /);
+  await page.keyboard.press("Escape");
+  // The arrow returns to the list with its filter.
+  await head.locator(".above .icon").click();
+  await expect.poll(() => page.url()).toMatch(/\/dead-letters\?reason=not_json$/);
+});
+
+test("an event whose redrive has failed is a dead letter, and has not expired", async () => {
+  await send([order("again", { currency: "yen" })]);
+  await untilOpen(1);
+  await act("POST", "/jobs", { action: "dead_letters.redrive", letters: {}, reason: "A test" });
+  const page = await open("/events/again");
+  await updatesTo(page.locator(".page-head-title"), /^again Dead letter ?$/);
+  await says(
+    region(page, "Timeline"),
+    /^Timeline This event is not recorded.* Redrove dead letters/,
+  );
+  expect(await page.locator(".step").count()).toBe(1);
+});
+
+test("a filtered list says that none is left after its last dead letter", async () => {
+  const message = { body: order("last"), messageAttributes: {} };
+  await putFailures(system.clients.dynamodb, [{ ...buildFailure("last"), message }]);
+  const [{ id }] = (await act("GET", "/dead-letters/groups")).items;
+  const byReason = await open("/dead-letters?reason=schema_failed", { language: "ja" });
+  await says(byReason.getByRole("table"), "last");
+  const page = await open(`/dead-letters?group=${id}`);
+  await page.getByRole("button", { name: "Redrive 1 …" }).click();
+  await confirm(page, "The schema is fixed", "Redrive 1");
+  const main = page.getByRole("main");
+  await updatesTo(main, "No dead letters are left in this list");
+  await updatesTo(byReason.getByRole("main"), "この一覧に残っているデッドレターはありません");
+  await page.reload();
+  await says(main, "No dead letters are left in this list");
+  for (const query of ["reason=not_json", `group=${id}&event_type=other`]) {
+    await page.goto(`/dead-letters?${query}`);
+    await says(main, "No dead letter matches");
+  }
 });

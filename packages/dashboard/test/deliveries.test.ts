@@ -46,19 +46,21 @@ test("the timeline has a subscriber's error, its time and its attempts", async (
   const step = page.getByRole("listitem").filter({ hasText: "Mail is retrying it" });
   await updatesTo(step, /The handler failed · \d attempts.*mailbox of hanako is full/);
   await says(page.locator(".page-head-title"), /Sent Mail is (retrying|handling) it Expires in/);
+  await page.getByRole("region", { name: "Retrying" }).waitFor();
+  expect(await page.getByText("mailbox of hanako is full").count()).toBe(1);
   expect(await step.locator(".step-time time").count()).toBeGreaterThan(0);
   await page.evaluate(axe.source);
   expect(await page.evaluate("axe.run().then((all) => all.violations)")).toEqual([]);
 });
 
 test.for(["/search?text=bounces", "/events", "/events?state=sent", "/events/bounces-1"])(
-  "Sent is not green while a subscriber fails: %s",
+  "Sent does not stand alone while a subscriber fails: %s",
   async (path) => {
     const main = (await open(path)).getByRole("main");
     const marked = main
       .locator(".event, .page-head-title")
       .filter({ hasText: "Mail is retrying it" });
-    await updatesTo(marked.locator(".tone-warn").first(), /^Sent$/);
+    await updatesTo(marked.first().locator(".pill"), /^Sent Mail is retrying it$/);
   },
 );
 

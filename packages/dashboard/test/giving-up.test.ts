@@ -26,7 +26,7 @@ test("giving up is not done, and a replay after the fix closes the undelivered n
   const ids = Array.from({ length: 8 }, (_, index) => `mailer gives up ${index} after a paid call`);
   await send(ids.map((id) => JSON.stringify({ id, name: "Yamada" })));
   await updatesTo(verdict(page), /Mailer has not handled 8 asked notifications/);
-  await updatesTo(main, /Mailer Giving up 0 waiting 0 done\/min \d+ given up\/min/);
+  await updatesTo(main, /Subscribers Giving up 0 waiting Mailer Giving up /);
   await page.goto("/subscribers");
   await says(main, /Giving up Mailer.*Done 0.*Given up [1-9]/);
 

@@ -65,11 +65,17 @@ test("through two outages and their recovery, each open list agrees with its cou
         })
         .toBe(`${name} ${count}: ${count} rows, ${count} current`);
     }
-    const states = await pages.get("Recorded")?.locator("tbody .cell-state").allInnerTexts();
     const expected = (["Overdue", "Pending", "Sent", "Stopped"] as const).flatMap((state) =>
       many(counts[state] ?? 0, () => state),
     );
-    expect(states?.toSorted()).toEqual(expected);
+    // Recorded has the same count before and after a job, so its last poll can be from before.
+    const all = pages.get("Recorded") ?? expect.unreachable();
+    await expect
+      .poll(async () => {
+        await all.clock.fastForward(20_000);
+        return (await all.locator("tbody .cell-state").allInnerTexts()).toSorted();
+      })
+      .toEqual(expected);
   }
   let orders = 0;
   async function sendOrders(count: number): Promise<void> {
@@ -166,10 +172,11 @@ test("a list that has not been polled for a minute says so", async () => {
 test("far down in a list, a job does not hide the heading or the button", async () => {
   await putStopped(many(60, (index) => `stopped-${index}`));
   const page = await open("/events?state=parked");
-  await page.getByLabel("Select stopped-7", { exact: true }).check();
+  for (const id of ["stopped-7", "stopped-8"])
+    await page.getByLabel(`Select ${id}`, { exact: true }).check();
   await page.getByRole("button", { name: "Send again …" }).click();
   await confirm(page, "It is fixed", /^Send/);
-  await says(offer(page), "1 out of date");
+  await says(offer(page), "2 out of date");
   await page.evaluate("scrollTo(0, 1500)");
   const jobs =
     (await page.getByRole("list", { name: "Jobs" }).boundingBox()) ?? expect.unreachable();

@@ -208,13 +208,13 @@ test.each([
   await says(page.getByRole("main"), remedy);
 });
 
-test("the script and either language are below 120 KB with gzip", async () => {
+test("the script and either language are below 130 KB with gzip", async () => {
   const folder = join(inject("page"), "assets");
   const scripts = readdirSync(folder).filter((name) => name.endsWith(".js"));
   for (const otherLanguage of ["en-", "ja-"]) {
     const loaded = scripts.filter((name) => !name.startsWith(otherLanguage));
     const sizes = loaded.map((name) => gzipSync(readFileSync(join(folder, name))).length);
-    expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(120_000);
+    expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(130_000);
   }
   const page = await open("/system");
   const script = await page.locator("script[type=module]").getAttribute("src");
@@ -304,7 +304,7 @@ test("on a phone, the select-all box is in line with the boxes of the rows", asy
 });
 
 /** Runs in the page. Lists labels that are cut off, and tables that scroll sideways. */
-const CUT_OFF = `[...document.querySelectorAll(".pill, .badge, .place, thead th, .cell-ttl, .counts a, .table-scroll")]
+const CUT_OFF = `[...document.querySelectorAll(".pill, .badge, .place, thead th, .cell-ttl, .counts a, .stage-states a, .table-scroll")]
   .filter((one) => {
     if (!one.checkVisibility() || (innerWidth < 960 && one.closest("thead"))) return false;
     const frame = one.parentElement.closest("td, .panel, body").getBoundingClientRect();

@@ -3,9 +3,18 @@ import axe from "axe-core";
 import type { Locator, Page } from "playwright-core";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { act, appWithMailer, order, recorded, send, system, useSystem } from "./system.ts";
-import { heading, type Looks, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
+import {
+  heading,
+  type Looks,
+  open,
+  pauseClock,
+  says,
+  textOf,
+  updatesTo,
+  useBrowser,
+} from "./visit.ts";
 
-// The tests of operations show when a part has which state. Most tests here give the page its answer.
+// The tests of operations show when a stage has which state. Most tests here give the page its answer.
 
 useSystem({ app: appWithMailer });
 useBrowser();
@@ -68,9 +77,12 @@ async function openWith(change: Partial<Overview>, looks?: Looks): Promise<Page>
 }
 
 const picture = (page: Page): Locator => page.locator(".pipeline");
-const part = (page: Page, name: string): Locator =>
-  picture(page).getByRole("link", { name: new RegExp(`^${name}`) });
-const stuck = (page: Page): Locator => picture(page).getByRole("link", { name: /Stuck here/ });
+const stages = (page: Page): Locator => picture(page).locator("> li");
+const stage = (page: Page, name: string): Locator =>
+  stages(page).filter({ has: page.getByRole("heading", { name }) });
+const stuck = (page: Page): Locator => stages(page).filter({ hasText: "Stuck here" });
+const healthOf = (page: Page) => textsOf(picture(page).locator(".stage-head .pill"));
+const subscriberNames = (page: Page) => textsOf(stage(page, "Subscribers").getByRole("listitem"));
 
 /** The text of each visible link or item. */
 const textsOf = async (all: Locator): Promise<string[]> =>
@@ -83,45 +95,159 @@ async function expectOnFirstScreen(element: Locator): Promise<void> {
   expect(Number(box?.y) + Number(box?.height)).toBeLessThan(Number(bar?.y));
 }
 
-test("each part has its state, what waits and its rate, and leads to its page", async () => {
+test("each stage has its figure, its health and its states, and each count leads to its list", async () => {
   const mail = subscriber("ops@example.com", undefined, { protocol: "email", state: "unknown" });
   const subscribers = [subscriber("Warehouse", idle), mail, subscriber("Mailer", flowing)];
   const page = await openWith({ subscribers: [...subscribers, subscriber("another-app")] });
-  const links = page.getByRole("region", { name: "Pipeline" }).getByRole("link");
-  expect(await textsOf(links)).toEqual([
-    "Consumer Flowing 2 waiting 61 new/min 60 done/min",
-    "Topic Flowing 0 not sent 60 sent/min",
-    "Mailer Flowing 2 waiting 60 done/min",
-    "Warehouse Idle 0 waiting 0 done/min",
-    "2 other subscriptions, not monitored",
+  await says(picture(page), /1 sent at least once/);
+  expect(await textsOf(stages(page))).toEqual([
+    "Queue SQS Flowing 2 waiting 61 new/min Retrying 0 SQS redelivers",
+    "Transaction Flowing 1 recorded exactly once 60 done/min " +
+      "Duplicates 0 skipped, last hour Dead letters 0 cannot be recorded",
+    "Notification SNS Flowing 1 sent at least once 60 sent/min " +
+      "Pending 0 not sent yet Overdue 0 sweeper retries Stopped 0 retries ended",
+    "Subscribers Flowing 2 waiting Mailer Flowing · 2 waiting Warehouse Idle " +
+      "2 other subscriptions, not monitored Retrying 0 handler runs again Undelivered 0 retries ended",
   ]);
-  const paths = await Promise.all((await links.all()).map((link) => link.getAttribute("href")));
-  expect(paths).toEqual([
-    ...["/system", "/events?state=pending"],
-    ...["/subscribers", "/subscribers", "/subscribers"],
+  const links = await page.getByRole("region", { name: "Pipeline" }).getByRole("link").all();
+  expect(await Promise.all(links.map((link) => link.getAttribute("href")))).toEqual([
+    "/retrying?reader=consumer",
+    ...["/system", "/events", "/types?range=hour", "/dead-letters"],
+    ...["/events?state=pending", "/events?state=sent"],
+    ...["/events?state=pending", "/events?state=stale", "/events?state=parked"],
+    ...["/subscribers", "/subscribers"],
+    ...["/retrying?reader=subscribers", "/dead-letters?kind=undelivered"],
   ]);
 });
 
-test.for<[string, Partial<Overview>]>([
-  ["Consumer", { pipeline: stalledConsumer, causes: [cause("not_recording")] }],
+test("a skipped duplicate is counted, and Types has the same figure", async () => {
+  await send([order("first")]);
+  const page = await open("/");
+  const duplicates = picture(page).getByRole("link", { name: /^Duplicates/ });
+  await updatesTo(duplicates, "Duplicates 1 skipped, last hour");
+  await says(picture(page), "1 recorded exactly once");
+  await page.getByText("24 hours", { exact: true }).click();
+  await says(duplicates, "Duplicates 1 skipped, last 24 h");
+  await duplicates.click();
+  await says(page.locator(".type-row"), /^order.placed \S+ 1 1 0 0 0 0$/);
+});
+
+test("the pipeline needs no request of its own", async () => {
+  const page = await open("/system");
+  const paths = new Set<string>();
+  page.on("request", (request) => paths.add(new URL(request.url()).pathname));
+  await page.goto("/");
+  await says(picture(page), /Duplicates \d.* \d sent/);
+  await says(page.getByRole("main"), "30 days");
+  const ofApi = [...paths].filter((path) => path.startsWith("/api/")).toSorted();
+  expect(ofApi.map((path) => path.replace("/api/v1", ""))).toEqual([
+    "/event-expiry",
+    "/event-summary",
+    "/me",
+    "/metrics",
+    "/overview",
+    "/sandbox",
+  ]);
+});
+
+const paused = {
+  state: "paused",
+  pause: { by: "hanako", at: since, reason: "Ticket `7`" },
+} as const;
+
+test.for<[string, Partial<Overview>, string[]]>([
   [
-    "Consumer",
+    "a pause, after the consumer has just worked",
+    { consumer: paused, causes: [cause("consumer_paused")] },
+    ["Backlog", "Paused", "Flowing", "Flowing"],
+  ],
+  [
+    "a long pause",
+    { consumer: paused, pipeline: stalledConsumer, causes: [cause("consumer_paused")] },
+    ["Backlog", "Paused", "Idle", "Flowing"],
+  ],
+  [
+    "a stopped sst dev",
+    { pipeline: { ...pipeline, consumer: idle }, causes: [cause("dev_not_running")] },
+    ["Idle", "Not running", "Flowing", "Flowing"],
+  ],
+  [
+    "stopped events",
+    { causes: [cause("parked", { severity: "critical" })] },
+    ["Flowing", "Flowing", "Critical", "Flowing"],
+  ],
+  [
+    "queues that cannot be read",
+    { pipeline: { ...pipeline, consumer: { state: "unknown" } }, subscribers: undefined },
+    ["Unknown", "Unknown", "Flowing", "Unknown"],
+  ],
+  [
+    "only another app's subscription",
+    { subscribers: [subscriber("another-app")] },
+    ["Flowing", "Flowing", "Flowing", "Not monitored"],
+  ],
+])("each stage has one health: %s", async ([, change, expected]) => {
+  const page = await openWith(change);
+  expect(await healthOf(page)).toEqual(expected);
+  expect(await picture(page).locator(".stage-mark, .stage-flag").count()).toBe(0);
+});
+
+test("no stage looks healthy beside its critical problem", async () => {
+  const page = await openWith({
+    causes: [
+      cause("not_recording", { severity: "critical", source: "consumer" }),
+      cause("sweeper_late", { severity: "critical" }),
+      cause("subscriber_failing", { severity: "critical", subscriber: "Mailer" }),
+    ],
+  });
+  expect(await healthOf(page)).toEqual(["Backlog", "Critical", "Critical", "Critical"]);
+  expect(await textsOf(page.locator(".stage-mark"))).toEqual(["Errors", "Sweeper late"]);
+  expect((await subscriberNames(page))[0]).toBe("Mailer Critical · Errors · 2 waiting");
+});
+
+test("work that is retried after an error is not shown as flowing, on either page", async () => {
+  const failing = { failures: 3, since, failed_at: since, error: "RangeError" };
+  const page = await openWith({
+    subscribers: [subscriber("Mailer", flowing, { state: "failing", failing })],
+    causes: [
+      cause("not_announcing", { severity: "info", source: "sns" }),
+      cause("subscriber_failing", { severity: "info", subscriber: "Mailer" }),
+    ],
+  });
+  expect(await healthOf(page)).toEqual(["Flowing", "Flowing", "Retrying", "Retrying"]);
+  await picture(page).getByRole("link", { name: "Subscribers" }).click();
+  await says(page.locator(".finding .pill.tone-calm"), "Retrying Errors");
+});
+
+test("a queue that cannot be read is not shown as empty", async () => {
+  const tax = subscriber("Tax", { state: "unknown" });
+  const some = await openWith({ subscribers: [subscriber("Mailer", flowing), tax] });
+  await says(stage(some, "Subscribers"), /^Subscribers Unknown 2\+ waiting/);
+  const consumer = { state: "unknown" } as const;
+  const none = await openWith({ subscribers: [tax], pipeline: { ...pipeline, consumer } });
+  await says(picture(none), /^Queue SQS Unknown – waiting .* Subscribers Unknown – waiting/);
+});
+
+test.for<[string, Partial<Overview>]>([
+  ["Transaction", { pipeline: stalledConsumer, causes: [cause("not_recording")] }],
+  [
+    "Transaction",
     { pipeline: stalledConsumer, causes: [cause("not_recording", { source: "lambda" })] },
   ],
   [
-    "Consumer",
+    "Transaction",
     { pipeline: stalledConsumer, causes: [cause("not_recording", { source: "postgres" })] },
   ],
-  ["Topic", { pipeline: { ...pipeline, publishing: stalled } }],
+  ["Notification SNS", { pipeline: { ...pipeline, publishing: stalled } }],
   // A FIFO queue during an outage of SNS.
   [
-    "Topic",
+    "Notification SNS",
     {
       pipeline: { ...stalledConsumer, publishing: stalled },
       causes: [cause("not_announcing", { source: "sns" })],
     },
   ],
-  ["Mailer", { subscribers: [subscriber("Mailer", stalled), subscriber("Warehouse", idle)] }],
+  ["Subscribers", { subscribers: [subscriber("Mailer", stalled), subscriber("Warehouse", idle)] }],
 ])("only the place where events are stuck is marked: %s", async ([name, change]) => {
   const page = await openWith(change);
   expect(await textsOf(stuck(page))).toEqual([expect.stringMatching(`^${name} Stalled`)]);
@@ -129,12 +255,11 @@ test.for<[string, Partial<Overview>]>([
 
 test("a consumer that is stalled without an error is not marked with one", async () => {
   const page = await openWith({ pipeline: stalledConsumer, causes: [cause("not_recording")] });
-  expect(await textsOf(stuck(page))).toEqual([
-    "Consumer Stalled 771 waiting 61 new/min 0 done/min Stuck here",
-  ]);
+  await says(stage(page, "Queue"), "Backlog 771 waiting 61 new/min");
+  await says(stuck(page), /^Transaction Stalled Stuck here .* 0 done\/min Duplicates/);
 });
 
-test("a part that has a problem but makes progress has a mark", async () => {
+test("a stage that has a problem but makes progress has a mark", async () => {
   const page = await openWith({
     causes: [
       cause("not_recording", { source: "dynamodb" }),
@@ -149,12 +274,12 @@ test("a part that has a problem but makes progress has a mark", async () => {
       subscriber("another-app", undefined, { undelivered: 3 }),
     ],
   });
-  expect(await textsOf(picture(page).getByRole("link"))).toEqual([
-    "Consumer Flowing 2 waiting 61 new/min 60 done/min Errors",
-    "Topic Flowing 0 not sent 60 sent/min Sweeper paused",
+  await says(stage(page, "Transaction"), /^Transaction Flowing .* 60 done\/min Errors Duplicates/);
+  await says(stage(page, "Notification"), /SNS Flowing .* 60 sent\/min Sweeper paused Pending/);
+  expect(await subscriberNames(page)).toEqual([
     "Billing Not subscribed",
-    "Warehouse Flowing 2 waiting 60 done/min Errors",
-    "Mailer Flowing 2 waiting 60 done/min",
+    "Warehouse Errors · 2 waiting",
+    "Mailer Flowing · 2 waiting",
     "1 other subscription, not monitored Undelivered",
   ]);
 });
@@ -200,24 +325,56 @@ describe("six problems", () => {
   test.for([
     { language: "en", theme: "light" },
     { language: "ja", theme: "dark" },
-  ] as const)("they fit a laptop with the states, and are accessible: $language", async (looks) => {
-    const page = await openWith({ causes }, looks);
-    await says(heading(page), /^(Action needed\. 6 problems|対応が必要です。 問題 6 件)$/);
-    await page.evaluate(axe.source);
-    const options = JSON.stringify({ rules: { "target-size": { enabled: true } } });
-    // What a browser's own bars leave of 1366 × 768 and 1280 × 720.
-    for (const [width, height] of [
-      [1_366, 650],
-      [1_280, 600],
-      [390, 844],
-    ] as const) {
-      await page.setViewportSize({ width, height });
-      expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
-      const violations = `axe.run("h1, .problems", ${options}).then((all) => all.violations)`;
-      expect(await page.evaluate(violations)).toEqual([]);
-      const box = await page.getByRole("main").getByRole("navigation").boundingBox();
-      if (width > 390) expect(Number(box?.y) + Number(box?.height)).toBeLessThan(height);
-    }
+  ] as const)(
+    "they fit a laptop with the pipeline, and are accessible: $language",
+    async (looks) => {
+      const page = await openWith({ causes }, looks);
+      await says(heading(page), /^(Action needed\. 6 problems|対応が必要です。 問題 6 件)$/);
+      await page.evaluate(axe.source);
+      const options = JSON.stringify({ rules: { "target-size": { enabled: true } } });
+      // What a browser's own bars leave of 1366 × 768 and 1280 × 720.
+      for (const [width, height] of [
+        [1_366, 650],
+        [1_280, 600],
+        [390, 844],
+      ] as const) {
+        await page.setViewportSize({ width, height });
+        expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
+        const violations = `axe.run("h1, .problems, .pipeline", ${options}).then((all) => all.violations)`;
+        expect(await page.evaluate(violations)).toEqual([]);
+        const box = await picture(page).boundingBox();
+        if (width > 390) expect(Number(box?.y) + Number(box?.height)).toBeLessThan(height);
+      }
+    },
+  );
+
+  test.for(["en", "ja"] as const)(
+    "with five of them, the TTL and the sweeper fit 1440 × 900: %s",
+    async (language) => {
+      const names = ["Billing", "Mailer", "Search", "Stock", "Warehouse"];
+      const subscribers = names.map((name) => subscriber(name, flowing));
+      const page = await openWith({ causes: causes.slice(0, 5), subscribers }, { language });
+      await page.setViewportSize({ width: 1_440, height: 900 });
+      await says(page.locator(".overview-figures"), /30 (days|日)/);
+      const box = await page.locator(".overview-figures").boundingBox();
+      expect(Number(box?.y) + Number(box?.height)).toBeLessThan(900);
+    },
+  );
+
+  test("a folded one has its cause on its line, and only the critical one is filled", async () => {
+    const page = await openWith({ causes, consumer: paused });
+    expect(await textsOf(page.locator(".problem-cause"))).toEqual([
+      "Reason: Ticket `7`",
+      expect.stringMatching(/^Compare its secret with the provider's/),
+      expect.stringMatching(/^It wants .*, which no definition has/),
+      expect.stringMatching(/^SQS retries these events/),
+      "RangeError: No such address",
+    ]);
+    const fills = await page.evaluate<string[]>(
+      `[...document.querySelectorAll(".problem-card")].map((card) => getComputedStyle(card).backgroundColor)`,
+    );
+    const isFilled = fills.map((fill) => fill !== "rgba(0, 0, 0, 0)");
+    expect(isFilled).toEqual([true, false, false, false, false, false]);
   });
 
   test.for([
@@ -236,8 +393,11 @@ describe("six problems", () => {
   test("each has one line, and keeps its fold and the focus when the order changes", async () => {
     const page = await openWith({ causes });
     const line = (hasText: string) => page.locator(".problem-card").filter({ hasText });
-    await says(line("Mailer"), /since 12:00:00 2 waiting for \d+m Open Subscribers ?$/);
-    await says(line("Warehouse"), /misses order.paid events Open Subscribers ?$/);
+    await says(
+      line("Mailer"),
+      /since 12:00:00 RangeError: No such address 2 waiting for \d+m Open Subscribers ?$/,
+    );
+    await says(line("Warehouse"), /misses order.paid events It wants .* Open Subscribers ?$/);
     expect(await textsOf(toggles(page, true))).toEqual([expect.stringMatching(/^DynamoDB/)]);
     await line("DynamoDB").getByRole("button").press("Space");
     await line("stripe").getByRole("button").press("Enter");
@@ -256,7 +416,14 @@ describe("six problems", () => {
   });
 });
 
-test("of twelve subscribers, those with a problem come first and the others are folded", async () => {
+test("a pause does not hide a critical problem", async () => {
+  const outage = cause("not_announcing", { severity: "critical", source: "sns" });
+  const page = await openWith({ consumer: paused, causes: [cause("consumer_paused"), outage] });
+  await says(page.locator("h1 .tone-bad"), "Action needed.");
+  await says(page.locator(".problem-card").first(), /^ ?Critical SNS/);
+});
+
+test("of twelve subscribers, those with a problem are named and the others are counted", async () => {
   const long = "WarehouseInventoryReservationSynchronizerForTheKansaiRegion";
   const subscribers = [
     ...Array.from("ABCDEFGH", (letter) => subscriber(`Shop${letter}`, flowing)),
@@ -267,17 +434,17 @@ test("of twelve subscribers, those with a problem come first and the others are 
   ];
   const causes = [cause("subscriber_failing", { subscriber: "Vouchers" })];
   const page = await openWith({ subscribers, causes }, { width: 390 });
-  const list = picture(page).getByRole("list", { name: "Subscribers" });
-  const names = (await textsOf(list.getByRole("link"))).map((text) => text.split(" ")[0]);
-  expect(names).toEqual([long, "Wallet", "Tax", "Vouchers"]);
-
-  await page.getByText("8 more subscribers").press("Enter");
-  expect(await list.getByRole("link").count()).toBe(12);
+  const names = (await subscriberNames(page)).map((text) => text.split(" ")[0]);
+  expect(names).toEqual([long, "Wallet", "Tax", "Vouchers", "8"]);
+  expect(await page.getByRole("link", { name: "8 more" }).getAttribute("href")).toBe(
+    "/subscribers",
+  );
   await page.evaluate(axe.source);
   const options = JSON.stringify({ rules: { "target-size": { enabled: true } } });
   for (const [width, colorScheme] of [
     [320, "light"],
-    [1_200, "dark"],
+    [1_024, "light"],
+    [1_280, "dark"],
   ] as const) {
     await page.setViewportSize({ width, height: 844 });
     await page.emulateMedia({ colorScheme });
@@ -288,9 +455,18 @@ test("of twelve subscribers, those with a problem come first and the others are 
 });
 
 test("when the API stops answering, every state is unknown", async () => {
-  const page = await openWith({ subscribers: [subscriber("Mailer", stalled)] });
+  const shops = Array.from("ABCDEFGH", (letter) => subscriber(`Shop${letter}`, flowing));
+  const page = await openWith({ subscribers: [subscriber("Mailer", stalled), ...shops] });
   await page.route("**/api/v1/**", (route) => route.abort());
-  await updatesTo(picture(page), /^Consumer Unknown Topic Unknown Mailer Unknown ?$/);
+  await updatesTo(picture(page), /^Queue SQS Unknown – waiting Retrying/);
+  expect(await healthOf(page)).toEqual(["Unknown", "Unknown", "Unknown", "Unknown"]);
+  expect(await subscriberNames(page)).toEqual([
+    "Mailer Unknown",
+    "ShopA Unknown",
+    "ShopB Unknown",
+    "ShopC Unknown",
+    "5 more",
+  ]);
 });
 
 test("the Subscribers page has stalled ones first, with the states of the picture", async () => {
@@ -305,7 +481,7 @@ test("the Subscribers page has stalled ones first, with the states of the pictur
       subscriber("Warehouse", stalled),
     ],
   });
-  await part(page, "Warehouse").click();
+  await picture(page).getByRole("link", { name: "Subscribers" }).click();
   const items = page.locator(".findings").getByRole("listitem");
   await says(items, "another-app");
   expect(await textsOf(items)).toEqual(
@@ -321,7 +497,7 @@ test("the Subscribers page has stalled ones first, with the states of the pictur
   );
 });
 
-test("a real outage of SNS marks the topic", async () => {
+test("a real outage of SNS marks the stage Notification", async () => {
   const outage = system.faults.add({
     operation: "PublishBatch",
     fault: { kind: "fail-entries", entries: () => true },
@@ -334,13 +510,13 @@ test("a real outage of SNS marks the topic", async () => {
   system.clock.advance(3 * 60_000);
   await system.sweeper.run();
   const page = await open("/");
-  await updatesTo(picture(page), /Topic Retrying 3 not sent/);
+  await updatesTo(picture(page), /Notification SNS Retrying .* Overdue 3 /);
   await says(page.getByRole("main"), /^(?!.*(Stalled|Stuck here)).*No action needed yet/);
   system.clock.advance(3 * 60_000);
   await system.sweeper.run();
   await updatesTo(page.getByRole("main"), /Action needed/);
-  await updatesTo(stuck(page), /^Topic Stalled 3 not sent/);
-  await stuck(page).click();
+  await updatesTo(stuck(page), /^Notification SNS Stalled .* Overdue 3 /);
+  await stuck(page).getByRole("link", { name: "Notification" }).click();
   await says(page.getByRole("navigation", { name: "States" }), "Pending 0 Overdue 3");
   await says(page.getByRole("main"), /Show 3 overdue| 3 events/);
 });
@@ -351,11 +527,10 @@ describe("the first screen, without scrolling", () => {
   const until = (isDone: () => unknown) => vi.waitUntil(isDone, 60_000);
 
   const problems = (page: Page): Locator => page.locator(".problems");
-  const states = (page: Page): Locator => page.getByRole("main").getByRole("navigation");
   const region = (page: Page, name: string | RegExp): Locator =>
     page.getByRole("region", { name, exact: true });
   const blocksOf = (page: Page): Locator[] => [
-    states(page),
+    picture(page),
     region(page, /TTL/),
     region(page, /^(Sweeper|スイーパー)$/),
   ];
@@ -376,20 +551,37 @@ describe("the first screen, without scrolling", () => {
   const styleOf = (page: Page, selector: string, name: string) =>
     page.evaluate(`getComputedStyle(document.querySelector("${selector}"))["${name}"]`);
 
+  test("an empty system leads to the Sandbox", async () => {
+    const page = await open("/");
+    await page.getByRole("link", { name: "Send one in the Sandbox" }).click();
+    await says(heading(page), "Sandbox");
+  });
+
+  test("the first event is counted with the overview's next answer", async () => {
+    const page = await open("/");
+    await says(picture(page), " 0 recorded");
+    await pauseClock(page);
+    await send([order("first")]);
+    await until(async () => (await act("GET", "/overview")).pipeline.recorded_per_minute > 0);
+    // The summary's own poll is 15 seconds away.
+    await page.clock.fastForward(6_000);
+    await says(picture(page), " 1 recorded");
+  });
+
   describe("without a problem", () => {
     beforeAll(async () => {
       await send([order("first")]);
       await recorded(1, "sent");
     });
 
-    test.for([1_280, 390])("the states, the TTL and the sweeper are first: %i", async (width) => {
+    test.for([1_280, 390])("the pipeline, the TTL and the sweeper are first: %i", async (width) => {
       const page = await open("/", { width });
       await says(heading(page), "No problems.");
       await says(region(page, "TTL"), "30 days");
-      expect((await edgesOf(states(page))).top - (await bottomOfHead(page))).toBeLessThan(20);
+      expect((await edgesOf(picture(page))).top - (await bottomOfHead(page))).toBeLessThan(20);
       for (const block of blocksOf(page))
         expect((await edgesOf(block)).bottom).toBeLessThan(await bottomOfScreen(page));
-      await says(page.locator("main .button-main"), /^ ?Show a recovery$/);
+      await says(page.locator("main .button-main"), /^ ?Simulate a stuck notification$/);
     });
 
     test("events that wait on purpose do not take their place", async () => {

@@ -142,7 +142,7 @@ test("Replay Tuesday's events to a new subscriber.", async () => {
 test("Which order is this dead letter?", async () => {
   await send([placed({ customerId: "C-7", orderId: "O-1002", lines: "two" })]);
   const page = await open("/");
-  await goTo(page, "Dead letters");
+  await region(page, "Pipeline").getByRole("link", { name: "Dead letters" }).click();
   await expect.poll(async () => (await act("GET", "/dead-letters")).count).toBe(3);
   await page.reload();
   await page.getByRole("link", { name: "placed-O-1002" }).click();

@@ -8,7 +8,7 @@ import { heading, open, pauseClock, says, updatesTo, useBrowser } from "./visit.
 
 useBrowser();
 
-const demoOf = (page: Page) => page.getByRole("region", { name: "Show a recovery" });
+const demoOf = (page: Page) => page.getByRole("region", { name: "Simulate a stuck notification" });
 const statusOf = (page: Page) => demoOf(page).getByRole("status");
 const start = (page: Page) => demoOf(page).getByRole("button").click();
 const doneSteps = (page: Page) => statusOf(page).locator(".done > strong").allInnerTexts();
@@ -25,7 +25,7 @@ async function startUntilPending(page: Page): Promise<string> {
   await start(page);
   await says(
     statusOf(page),
-    /^SNS refuses .* The row stays pending It has no TTL.* Pending No TTL The sweeper sends it/,
+    /^SNS refuses .* The row stays pending It has no TTL.* Pending No TTL The sweeper republishes it/,
   );
   expect(await doneSteps(page)).toEqual(["SNS refuses", "The row stays pending"]);
   const eventId = await statusOf(page).getByRole("link").innerText();
@@ -66,7 +66,7 @@ describe("an app with demo events", () => {
 
   test("on an empty overview, it is not the main button", async () => {
     const page = await open("/");
-    await says(page.getByRole("main"), /No events yet.*Show a recovery/);
+    await says(page.getByRole("main"), /No events yet.*Simulate a stuck notification/);
     expect(await page.locator("main .button-main").count()).toBe(0);
   });
 

@@ -35,12 +35,12 @@ test("an event that waits, its group and a failing subscriber can be seen until 
   const row = (id: string) => page.getByRole("row", { name: new RegExp(`^\\w+ ${id}`) });
   await says(
     row("gift-1"),
-    /^ ?Waiting gift-1 gift.received .* Consumer · Waits on purpose \(NotYet\) The season does not exist Holds back its message group K-0815/,
+    /^ ?Retrying gift-1 gift.received .* Consumer · Waits on purpose \(NotYet\) The season does not exist Holds back its message group K-0815/,
   );
   await says(row("winter"), "Waits behind an earlier event Behind gift-1");
   await says(
     row("plan-cancelled"),
-    /^ ?Failed .* season.planned .* Opener · The handler failed Error: The season is/,
+    /^ ?Retrying .* season.planned .* Opener · The handler failed Error: The season is/,
   );
   expect(await exportCsv(page)).toHaveLength(4);
 
@@ -66,7 +66,7 @@ test("an event that waits, its group and a failing subscriber can be seen until 
   const list = await open("/retrying?reader=consumer");
   await says(list.getByRole("main"), "gift-1");
   await send("seasons", ["season.opened", { id: "summer" }]);
-  await updatesTo(main, /Received from SQS.*Recorded/);
+  await updatesTo(main, /Queued in SQS.*Recorded/);
   await updatesTo(list.getByRole("main"), "Nothing is retrying");
 });
 

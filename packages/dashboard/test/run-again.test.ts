@@ -282,9 +282,9 @@ test("if Repeat handler did not finish and the event has expired, Send again is 
   } as const;
   await putFailures(system.clients.dynamodb, [missed]);
   const page = await open(`/dead-letters/${missed.id}`);
-  await says(page.getByRole("main"), /Discard 1.*cannot be sent.*by hand, then use Discard/);
+  await says(page.getByRole("main"), /Discard ….*cannot be sent.*by hand, then use Discard/);
   expect(await textOf(page.getByRole("main"))).not.toContain("Send again");
-  await page.getByRole("button", { name: "Discard 1" }).click();
+  await page.getByRole("button", { name: "Discard …" }).click();
   await says(page.getByRole("dialog"), "does not undo Repeat handler");
   await page.goto("/dead-letters?kind=undelivered");
   await says(page.getByRole("table"), /member-15.*Event recorded at/);

@@ -46,7 +46,7 @@ test("a search for an order lists what it found, and what it could not search", 
   await says(main, "Open an event to see the events that it caused");
   await says(region(page, "Events"), "5 in total");
   await says(region(page, "Retrying"), "pay-O-1001");
-  await says(main, /C-42 \(guessed id\).*Open refund-O-1001/);
+  await says(main, /C-42 \(guessed id\).*Dead letter refund-O-1001/);
 
   await page.goto("/search?text=superseded-1");
   await says(main, /superseded-1 was superseded on .* It wrote and published nothing/);
@@ -65,7 +65,7 @@ test("a guessed id is marked in the list, its export, its page and the event's p
   const page = await open("/dead-letters");
   const main = page.getByRole("main");
   // It is not "Id taken": the event C-42 is another one.
-  await says(main, /Open C-42 \(guessed id\).*Open refund-O-1001/);
+  await says(main, /Dead letter C-42 \(guessed id\).*Dead letter refund-O-1001/);
   expect(await main.innerText()).not.toContain("An event with this id was recorded");
   const [header, guessed, stated] = await exportCsv(page);
   expect(header).toMatch(/"event_id_guessed","recorded_at"$/);
@@ -84,7 +84,7 @@ test("a dead letter's page has the cause and the message first, and folds the re
   await says(main, /expected a number.*"orderId": "O-1001".*History.*Technical details$/);
   expect(await textOf(main)).not.toMatch(/guess|Message id|SHA-256/);
   await page.getByText("Technical details").click();
-  await says(main, /Technical details Message id message-\d+/);
+  await says(main, /Technical details Reason code schema_failed Message id message-\d+/);
 });
 
 test.for([

@@ -62,7 +62,7 @@ test("a dead letter is found while a colleague has the dead letters open", async
 test("the timeline follows an event to its subscriber", async () => {
   const page = await open("/events/10532");
   const timeline = page.getByRole("region", { name: "Timeline" });
-  await says(timeline, /Received from SQS.*Recorded.*Sent by.*Mailer handled it.*Expires/);
+  await says(timeline, /Queued in SQS.*Recorded.*Sent by.*Mailer handled it.*Expires/);
 
   await send([order("bounces-1")]);
   await recorded(2, "sent");

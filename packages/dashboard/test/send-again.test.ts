@@ -63,9 +63,9 @@ test.each([
     language: "en",
     width: 1_440,
     button: "Send again …",
-    head: /Sent Undelivered to Mailer Expires in 29d/,
+    head: /Sent Undelivered to Mailer Expires in 30d/,
   },
-  { language: "ja", width: 390, button: "再送…", head: /送信済み Mailer.*未処理.*29.*期限切れ/ },
+  { language: "ja", width: 390, button: "再送…", head: /送信済み Mailer.*未処理.*30.*期限切れ/ },
 ] as const)(
   "the heading and the dialog fit the screen and are accessible: $language",
   async (looks) => {
@@ -365,7 +365,45 @@ test("an unreadable inbox hides neither the mark nor the other recipients", asyn
   await says(forecast(page), /^Mailer: gets a copy; its receipts cannot be checked/);
   await says(recipient(page), "All subscribers Audit Mailer");
 
-  // For an event that is not known to be undelivered, "Sent" is not green either.
+  // For an event that is not known to be undelivered, "Sent" does not stand alone either.
   await page.goto("/events/fine");
-  await page.locator(".page-head-title .tone-warn").waitFor();
+  await says(page.locator(".page-head-title"), "Sent Subscribers unknown");
+});
+
+test("one selected row is named, and needs the consent only after it has been sent", async () => {
+  const stopped = (id: string) => ({
+    ...buildSentRow(id),
+    status: "pending",
+    parked_at: new Date().toISOString(),
+    sent_at: undefined,
+    ttl: undefined,
+  });
+  await putRows(system.clients.dynamodb, "ProcessedEvents", ["alone", "raced"].map(stopped));
+  const page = await open("/events");
+  const dialog = page.getByRole("dialog");
+  const consent = page.getByLabel("Publish again what is already sent");
+  await page.getByLabel("Select alone").check();
+  await sendAgain(page).click();
+  await says(dialog, /^Send again alone .*can only go to all subscribers/);
+  expect(await consent.count()).toBe(0);
+  await confirm(page, "One row", "Send again");
+  expect(await actions("One row")).toEqual(["event.republish"]);
+  expect(await page.getByRole("group", { name: "Selection" }).count()).toBe(0);
+
+  await page.getByLabel("Select raced").check();
+  await sendAgain(page).click();
+  await says(forecast(page), "Mailer");
+  await act("POST", "/events/raced/republish", { reason: "A colleague" });
+  await dialog.getByLabel("Reason").fill("Too late");
+  await dialog.getByRole("button", { name: "Send again" }).click();
+  await says(dialog, "The event has already been sent. Nothing was changed.");
+  expect([await consent.isChecked(), await actions("Too late")]).toEqual([false, []]);
+});
+
+test("one selected row that is undelivered is named too", async () => {
+  await putFailures(system.clients.dynamodb, [toMailer("by-name")]);
+  const page = await open("/dead-letters?kind=undelivered");
+  await page.getByLabel("Select by-name").check();
+  await page.getByRole("group", { name: "Selection" }).getByText("Send again …").click();
+  await says(page.getByRole("dialog"), /^Send again by-name To whom/);
 });

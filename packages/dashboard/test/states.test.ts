@@ -63,8 +63,9 @@ beforeAll(async () => {
 });
 
 const states = (page: Page): Locator => page.getByRole("navigation", { name: "States" });
+/** A count on the overview. */
 const state = (page: Page, name: string): Locator =>
-  states(page).getByRole("link", { name: new RegExp(`^${name}`) });
+  region(page, "Pipeline").getByRole("link", { name: new RegExp(name) });
 const region = (page: Page, name: string): Locator =>
   page.getByRole("region", { name, exact: true });
 const row = (page: Page, id: string): Locator => page.locator(`[data-row="${id}"]`);
@@ -72,8 +73,8 @@ const row = (page: Page, id: string): Locator => page.locator(`[data-row="${id}"
 test("How many notifications are stuck? No click, and one for their list.", async () => {
   const page = await open("/");
   await says(
-    states(page),
-    /Retrying 0 .*Dead letters 0 Recorded 10 Pending 1 Overdue 2 Stopped 0 Sent 7 At subscribers Retrying 0 Undelivered 1$/,
+    region(page, "Pipeline"),
+    /Retrying 0 .* 10 recorded .* Dead letters 0 .* 7 sent .* Pending 1 .* Overdue 2 .* Stopped 0 .* Retrying 0 .* Undelivered 1 /,
   );
   await state(page, "Overdue").click();
   await says(page.getByRole("main"), "2 events");
@@ -83,11 +84,11 @@ test("How many notifications are stuck? No click, and one for their list.", asyn
 test("When does this event expire? One click, and a second for the exact time.", async () => {
   const page = await open("/");
   await says(region(page, "TTL"), /kept 30 days .* Expire within 24 hours 1 /);
-  await state(page, "Sent").click();
-  await says(row(page, "paid-1"), /in 29d/);
-  await says(row(page, "old-1"), /in 11h/);
+  await state(page, "sent at least once").click();
+  await says(row(page, "paid-1"), /in 30d/);
+  await says(row(page, "old-1"), /in 12h/);
   await row(page, "paid-1").getByRole("link").click();
-  await says(page.locator(".page-head"), "Expires in 29d 23h");
+  await says(page.locator(".page-head"), "Expires in 30d");
   await says(region(page, "TTL"), /Expires Jun 19, \d\d:\d\d DynamoDB/);
 });
 
@@ -106,17 +107,16 @@ test("What did the sweeper recover in the last hour? No click, and one for their
 
 test("Who did not get this event? One click.", async () => {
   const page = await open("/");
-  await state(page, "Sent").click();
+  await state(page, "sent at least once").click();
   await says(row(page, "mailer gives up 1"), "Undelivered to Mailer");
-  expect(await row(page, "mailer gives up 1").locator(".tone-good").count()).toBe(0);
+  await says(row(page, "mailer gives up 1").locator(".pill.tone-warn"), "Undelivered to Mailer");
   expect(await page.getByText("Undelivered to").count()).toBe(1);
   await says(row(page, "recovered-1"), "Sent by sweeper");
   expect((await exportCsv(page)).filter((line) => line.endsWith(',"Mailer",'))).toEqual([
     expect.stringMatching(/^"mailer gives up 1","sent",/),
   ]);
   await row(page, "mailer gives up 1").getByRole("link").click();
-  await says(page.locator(".page-head"), "Undelivered to Mailer");
-  expect(await page.locator(".page-head .tone-good").count()).toBe(0);
+  await says(page.locator(".page-head .pill.tone-warn"), "Undelivered to Mailer");
   await page.goto("/search?text=gives");
   await says(row(page, "mailer gives up 1"), "Undelivered to Mailer");
 });

@@ -40,6 +40,7 @@ function dueRow(id: string, dueAt: number) {
   return { ...row, status: "pending", pending_shard: row.shard, due_at: isoTime(dueAt) };
 }
 
+const pipeline = (page: Page): Locator => page.getByRole("region", { name: "Pipeline" });
 const tabs = (page: Page): Locator => page.getByRole("navigation", { name: "States" });
 const tab = (page: Page, name: string): Locator => tabs(page).getByRole("link", { name });
 const bar = (page: Page): Locator => page.getByRole("region", { name: "Filters" });
@@ -163,13 +164,13 @@ test("the sweeper's list and its export have what it sent in the last hour, and 
 });
 
 test("a finished job is shown where it was watched, and not on the next page", async () => {
-  await put([dueRow("stuck", ago(1))]);
+  await put([dueRow("stuck-1", ago(1)), dueRow("stuck-2", ago(1))]);
   const page = await open("/events?state=stale");
   const jobs = page.getByRole("list", { name: "Jobs" });
-  await page.getByLabel("Select stuck").check();
+  for (const id of ["stuck-1", "stuck-2"]) await page.getByLabel(`Select ${id}`).check();
   await page.getByRole("button", { name: "Send again …" }).click();
-  await confirm(page, "SNS is back", "Send again");
-  await says(jobs, "Done 1 processed");
+  await confirm(page, "SNS is back", "Send 2 again");
+  await says(jobs, "Done 2 processed");
   const answered = page.waitForResponse("**/api/v1/jobs?*");
   await tab(page, "Sent").click();
   await answered;
@@ -215,11 +216,11 @@ test("the TTL figure falls with Sent, and does not wait for its own poll", async
   const page = await open("/");
   const ttl = page.getByRole("region", { name: "TTL" });
   await says(ttl, "Expire within 24 hours 1 ");
-  await says(tabs(page), "Sent 1");
+  await says(pipeline(page), " 1 sent at least once");
   await pauseClock(page);
   await system.reset();
   await page.clock.fastForward(20_000);
-  await says(tabs(page), "Sent 0");
+  await says(pipeline(page), " 0 sent at least once");
   await says(ttl, "Expire within 24 hours 0 ");
 });
 
@@ -264,7 +265,11 @@ test("a redriven dead letter that is retried is named under Retrying", async () 
   await send([order("new")]);
   await act("POST", "/jobs", { action: "dead_letters.redrive", letters: {}, reason: "A test" });
   await updatesTo(
-    tabs(await open("/")),
+    pipeline(await open("/")),
+    /Retrying 2 SQS redelivers includes 1 redriven from Dead letters .* Dead letters 1 /,
+  );
+  await says(
+    tabs(await open("/events")),
     "Retrying 2 includes 1 redriven from Dead letters Dead letters 1",
   );
 });
@@ -286,7 +291,7 @@ test("the card and the pipeline lead to the overdue events", async () => {
   onTestFinished(() => act("PUT", "/sandbox", { sns_refuses: false }));
   await system.sweeper.run();
   const page = await open("/");
-  for (const name of ["Show the events", /^Topic .* 25 not sent/]) {
+  for (const name of ["Show the events", /^Notification$/, /^Overdue 25/]) {
     await page.getByRole("link", { name }).click();
     await says(bar(page), " 25 events");
     await page.goBack();

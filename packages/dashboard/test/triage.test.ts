@@ -134,7 +134,7 @@ test("an operator restarts retries for a stopped event", async () => {
   const timeline = page.getByRole("region", { name: "Timeline" });
   await says(
     timeline,
-    /Publishing stopped.*Restarted retries local: The topic was fixed.*Sent by sweeper/,
+    /Stopped 1 attempt.*Restarted retries local: The topic was fixed.*Sent by sweeper/,
   );
 });
 

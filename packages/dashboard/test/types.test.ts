@@ -117,7 +117,7 @@ describe("events without a notification, and events that wait", () => {
     expect(await textOf(main)).not.toMatch(/Send again|Sent|be published|Opener/);
 
     await page.goto("/");
-    await updatesTo(main, /No problems.*Sent 0 No notification 1 /);
+    await updatesTo(main, /No problems.* 0 sent at least once .* No notification 1 /);
     await says(page.locator(".plot .legend").first(), "No notification");
   });
 

@@ -2,17 +2,18 @@ import { createMemo, createSignal, For, Index, type JSX, Show } from "solid-js";
 import { minute, moment, t } from "../text/text.ts";
 import { Button } from "./button.tsx";
 import { Panel } from "./panel.tsx";
+import type { Tone } from "./pill.tsx";
 import { Table } from "./table.tsx";
 
 export interface Series {
   readonly label: string;
   /** One per period. Undefined: there was nothing to measure. */
   readonly values: readonly (number | undefined)[];
-  /**
-   * A colour and a shade of charts.css. Series are stacked, except one with the fill `behind`,
-   * which is drawn behind them.
-   */
-  readonly fill: 1 | 2 | 3 | 4 | 5 | "bad" | "behind";
+  readonly tone: Tone;
+  /** Tells the series of one colour apart. */
+  readonly fill: "solid" | "shaded" | "striped" | "hollow";
+  /** The `stacked` series are drawn in front of the one `behind`, and the one `above` on top of all. */
+  readonly place: "stacked" | "behind" | "above";
 }
 
 interface ChartProps {
@@ -55,6 +56,9 @@ const sumValues = (values: Series["values"]): number =>
 const formatValue = (value: number | undefined, { format }: ChartProps): string =>
   value === undefined ? t().common.none : format(value);
 
+const toFillClass = ({ tone, fill, place }: Series): string =>
+  `fill fill-${fill} fill-${place} tone-${tone}`;
+
 const isMeasured = (index: number, { series }: ChartProps): boolean =>
   series.some(({ values }) => values[index] !== undefined);
 
@@ -94,13 +98,12 @@ export function Chart(props: ChartProps): JSX.Element {
 function Plot(props: ChartProps): JSX.Element {
   /** Which bar the pointer is on. */
   const [pointed, setPointed] = createSignal<number>();
-  const stacked = createMemo(() => props.series.filter(({ fill }) => fill !== "behind"));
+  const sumAt = (place: Series["place"], index: number) =>
+    sumValues(props.series.map((series) => (series.place === place ? series.values[index] : 0)));
+  /** The height of a bar without the series above it. */
+  const baseAt = (index: number) => Math.max(sumAt("stacked", index), sumAt("behind", index));
   const maxValue = createMemo(() =>
-    Math.max(
-      1,
-      ...props.series.flatMap(({ values }) => values.map((value) => value ?? 0)),
-      ...props.times.map((_, index) => sumValues(stacked().map(({ values }) => values[index]))),
-    ),
+    Math.max(1, ...props.times.map((_, index) => baseAt(index) + sumAt("above", index))),
   );
   const step = createMemo(() => chooseStep(maxValue(), props.steps, 4));
   const top = createMemo(() => Math.ceil(maxValue() / step()) * step());
@@ -155,6 +158,7 @@ function Plot(props: ChartProps): JSX.Element {
           {(_, index) => (
             <div
               class="bar"
+              style={{ "--base": y(baseAt(index)) }}
               classList={{
                 "bar-pointed": pointed() === index,
                 "bar-unfinished": isUnfinished(index, props),
@@ -164,7 +168,7 @@ function Plot(props: ChartProps): JSX.Element {
                 {(series) => (
                   <Show when={series().values[index]}>
                     {(value) => (
-                      <span class={`fill fill-${series().fill}`} style={{ "--size": y(value()) }} />
+                      <span class={toFillClass(series())} style={{ "--size": y(value()) }} />
                     )}
                   </Show>
                 )}
@@ -208,7 +212,7 @@ function Legend(props: ChartProps & { pointed: number | undefined }): JSX.Elemen
       <Index each={props.series}>
         {(series) => (
           <span class="legend-item">
-            <span class={`swatch fill fill-${series().fill}`} />
+            <span class={`swatch ${toFillClass(series())}`} />
             {series().label} <strong>{formatValue(getShownValue(series()), props)}</strong>
           </span>
         )}

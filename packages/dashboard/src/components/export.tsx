@@ -53,7 +53,8 @@ export function ExportButton<const Column extends string>(props: {
 
   const label = () => {
     const count = rowsRead();
-    return count === undefined ? t().common.exportCsv : t().common.cancelExport(number(count));
+    if (count !== undefined) return t().common.cancelExport(number(count));
+    return <span class="export-label">{t().common.exportCsv}</span>;
   };
   return (
     <>

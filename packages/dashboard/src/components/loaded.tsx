@@ -17,7 +17,7 @@ import { me } from "../state/session.ts";
 import { t } from "../text/text.ts";
 import { Button } from "./button.tsx";
 import { Icon } from "./icon.tsx";
-import { Id } from "./values.tsx";
+import { Id, WithCode } from "./values.tsx";
 
 const drawings = {
   // A dot on its way to an open ring.
@@ -67,9 +67,27 @@ export function Skeleton(props: { lines?: number }): JSX.Element {
   );
 }
 
+/** A name in backticks that stands as a word of its own, as the API's sentences have it. */
+const CODE_NAME = /(?<=^|[\s(])`[\w.:-]+`(?=$|[\s.,:;)])/g;
+const QUOTED = /"[^"]*"/g;
+
+/**
+ * A sentence of the API. It can quote what a user has typed, and an id can contain backticks. So it
+ * is shown unchanged unless each backtick belongs to a name outside quotation marks.
+ */
+function ApiText(props: { text: string }): JSX.Element {
+  const marksOnlyCode = () =>
+    !props.text.replaceAll(CODE_NAME, "").includes("`") &&
+    !props.text.match(QUOTED)?.some((quoted) => quoted.includes("`"));
+  return (
+    <Show when={marksOnlyCode()} fallback={props.text}>
+      <WithCode text={props.text} />
+    </Show>
+  );
+}
+
 /** An inline error: the cause, the request id for the log, and a retry button. */
 export function ProblemNote(props: { error: unknown; onRetry?: () => void }): JSX.Element {
-  // `Refused`: the API has answered with a problem. `Unanswered`: there was no response.
   const problem = () => (props.error instanceof Refused ? props.error.problem : undefined);
   const cause = () => {
     const { problems } = t();
@@ -78,12 +96,16 @@ export function ProblemNote(props: { error: unknown; onRetry?: () => void }): JS
     return problems[problem()?.code ?? "other"] ?? problems.other;
   };
   const detail = () => {
-    const { detail: text, issues = [] } = problem() ?? {};
-    const lines = [text, ...issues.map(({ path, message }) => `${path}: ${message}`)];
-    if (props.error instanceof Refused || props.error instanceof Unanswered) {
-      return lines.filter(Boolean).join("\n");
+    if (!(props.error instanceof Refused || props.error instanceof Unanswered)) {
+      return String(props.error);
     }
-    return String(props.error);
+    const { detail: text, issues = [] } = problem() ?? {};
+    // A path can be a key of the user's own JSON, so it is never formatted.
+    const lines = [
+      ...(text ? [<ApiText text={text} />] : []),
+      ...issues.map(({ path, message }) => [`${path}: `, <ApiText text={message} />]),
+    ];
+    return lines.length > 0 && lines.map((line, index) => [index > 0 && "\n", line]);
   };
   return (
     <div class="problem" role="alert">
@@ -147,7 +169,6 @@ export function ListError(props: {
   );
 }
 
-/** Replaces content that needs a higher role. */
 export function NotAllowed(props: { needs: Role | undefined }): JSX.Element {
   const { roles } = t().common;
   return (

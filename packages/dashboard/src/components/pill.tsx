@@ -1,4 +1,4 @@
-import type { EventState, Progress } from "@todoke/operations/contract";
+import type { Progress } from "@todoke/operations/contract";
 import type { JSX } from "solid-js";
 import { t } from "../text/text.ts";
 
@@ -8,6 +8,7 @@ const shapes = {
   warn: "M7 1.6 12.9 12H1.1zM7 5.6v2.6M7 10v.1",
   bad: "M4.6 1.8h4.8l2.8 2.8v4.8l-2.8 2.8H4.6L1.8 9.4V4.6zM7 4.4V7M7 9.4v.1",
   good: "m2.2 7.4 3.2 3.2 6.4-7",
+  plain: "M7 5.4a1.6 1.6 0 1 0 0 3.2 1.6 1.6 0 0 0 0-3.2z",
   idle: "M3 7h8",
   unknown: "M4.6 4.6a2.4 2.4 0 1 1 3.6 2.1C7.4 7.2 7 7.6 7 8.6M7 11.5v.1",
   held: "M2 2h10v10H2zM5.5 4.8v4.4M8.5 4.8v4.4",
@@ -26,32 +27,6 @@ export function Pill(props: { tone: Tone; title?: string; children: JSX.Element 
   );
 }
 
-const tones = {
-  pending: "calm",
-  stale: "warn",
-  parked: "held",
-  sent: "good",
-  no_notification: "good",
-} as const;
-
-/**
- * The state of an event's notification. Without a state, the event is shown as not recorded.
- *
- * @param props.isMissed a subscriber did not get the notification, or it is unknown whether it did.
- * Then "Sent" must not look like a success.
- */
-export function StatePill(props: {
-  state: EventState | undefined;
-  isMissed?: boolean;
-}): JSX.Element {
-  const tone = () => (props.state ? tones[props.state] : "idle");
-  return (
-    <Pill tone={props.isMissed && props.state === "sent" ? "warn" : tone()}>
-      {props.state ? t().common.states[props.state] : t().common.notRecorded}
-    </Pill>
-  );
-}
-
 export const progressTones = {
   idle: "idle",
   flowing: "good",
@@ -59,8 +34,16 @@ export const progressTones = {
   givingUp: "warn",
   behind: "warn",
   stalled: "bad",
+  critical: "bad",
   unknown: "unknown",
+  /** Only the queue. */
+  backlog: "warn",
+  /** Only the consumer. */
+  paused: "warn",
+  notRunning: "warn",
+  /** Only subscribers. `missing`: the subscription is gone. */
   missing: "bad",
+  unmonitored: "idle",
 } as const;
 
 export type ShownState = keyof typeof progressTones;
@@ -70,7 +53,7 @@ export function toShownState({ state, giving_up, recovering }: Progress): ShownS
   return giving_up ? "givingUp" : state;
 }
 
-/** The state of a part of the pipeline. */
+/** The state of a stage of the pipeline, or of a subscriber. */
 export function ProgressPill(props: { state: ShownState }): JSX.Element {
   return <Pill tone={progressTones[props.state]}>{t().pipeline.states[props.state]}</Pill>;
 }

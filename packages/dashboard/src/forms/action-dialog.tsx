@@ -111,8 +111,15 @@ export function ActionDialog(props: {
       onClose={props.onClose}
     >
       {props.children}
+      {/* The first element with `autofocus` gets the focus: the phrase, or else the reason. */}
       <Show when={props.phrase}>
-        <TextField mono label={phrasePrompt()} value={typedPhrase()} onInput={setTypedPhrase} />
+        <TextField
+          mono
+          autofocus
+          label={phrasePrompt()}
+          value={typedPhrase()}
+          onInput={setTypedPhrase}
+        />
       </Show>
       <TextArea
         label={t().common.reason}

@@ -6,9 +6,20 @@ import { t } from "../text/text.ts";
 /** Calls `leave` at once, or after the user has agreed to lose the dialog's unsent input. */
 export type AskToLeave = (leave: () => void) => void;
 
+const SUBMIT_BUTTON = ":is(.dialog-actions, form) > :is(.button-main, .button-danger)";
+
+/** Safari ends an IME's composition before the `keydown` of its last key, which has this code. */
+const IME_KEY_CODE = 229;
+
+/** Ctrl+Enter or Cmd+Enter. On a link, these keys open a new tab. */
+const isSubmitKey = (event: KeyboardEvent): boolean =>
+  event.key === "Enter" &&
+  (event.ctrlKey || event.metaKey) &&
+  !(event.target instanceof HTMLAnchorElement);
+
 /**
  * A native modal dialog, open while it is mounted. Polling pauses meanwhile. When it closes, the
- * focus returns to where it was.
+ * focus returns to where it was. Ctrl+Enter and Cmd+Enter press its main button.
  */
 export function Dialog(props: {
   title: string;
@@ -32,7 +43,6 @@ export function Dialog(props: {
   onMount(() => dialog.showModal());
   onCleanup(() => {
     dialog.close();
-    // If the element that had the focus was removed, focus the main area.
     const focusTarget = previousFocus?.isConnected ? previousFocus : document.querySelector("main");
     if (focusTarget instanceof HTMLElement) focusTarget.focus({ preventScroll: true });
   });
@@ -51,10 +61,17 @@ export function Dialog(props: {
       class="dialog"
       aria-labelledby={titleId}
       onKeyDown={(event) => {
-        // Handle the key itself: on a second Escape, browsers ignore a prevented `cancel` event.
-        if (event.key !== "Escape" || event.isComposing) return;
-        event.preventDefault();
-        close();
+        if (event.isComposing || event.keyCode === IME_KEY_CODE) return;
+        if (event.key === "Escape") {
+          // Handle the key itself: on a second Escape, browsers ignore a prevented `cancel` event.
+          event.preventDefault();
+          close();
+        } else if (isSubmitKey(event)) {
+          event.preventDefault();
+          if (event.repeat || confirming()) return;
+          // A click, so that whatever blocks the button also blocks the keys.
+          dialog.querySelector<HTMLElement>(SUBMIT_BUTTON)?.click();
+        }
       }}
       // A phone's back gesture fires `cancel`. The browser does not let the page prevent a second
       // one.

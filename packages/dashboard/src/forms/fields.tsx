@@ -35,6 +35,7 @@ export function TextField(
     readonly most?: number;
     readonly placeholder?: string;
     readonly mono?: boolean;
+    readonly autofocus?: boolean;
     /** Suggested values. */
     readonly options?: readonly string[];
   },
@@ -53,6 +54,7 @@ export function TextField(
             max={props.most}
             placeholder={props.placeholder}
             autocomplete={props.type === "password" ? "current-password" : "off"}
+            autofocus={props.autofocus}
             spellcheck={false}
             list={props.options ? `${id}-options` : undefined}
             aria-describedby={describedBy}

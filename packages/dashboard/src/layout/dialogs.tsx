@@ -87,6 +87,14 @@ export function ShortcutHelp(props: { onClose: () => void }): JSX.Element {
                       </div>
                     )}
                   </For>
+                  <Show when={group === "everywhere"}>
+                    <div>
+                      <dt>{t().frame.shortcuts.submit}</dt>
+                      <dd>
+                        <kbd>Ctrl/⌘+Enter</kbd>
+                      </dd>
+                    </div>
+                  </Show>
                 </dl>
               </section>
             </Show>

@@ -20,10 +20,11 @@ import { me } from "../state/session.ts";
 import { t } from "../text/text.ts";
 import { SettingsDialog, ShortcutHelp } from "./dialogs.tsx";
 import { Banners, Toasts } from "./messages.tsx";
-import { PlaceLink, places, Search, shownPlaces, tabs } from "./navigation.tsx";
+import { MoreButton, PlaceLink, places, Search, shownPlaces, tabs } from "./navigation.tsx";
 
 /** The bar on a phone has room for four pages. The others are under "More". */
 const PAGES_IN_PHONE_BAR = 4;
+const placesInMore = () => shownPlaces().slice(PAGES_IN_PHONE_BAR);
 
 /** The previous URL in this tab, or "". */
 export let previousUrl = "";
@@ -51,7 +52,12 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
       keys: "/",
       group: "everywhere",
       label: () => t().frame.search,
-      run: () => document.querySelector<HTMLElement>(".search input")?.focus(),
+      run: () => {
+        const field = document.querySelector<HTMLInputElement>(".search input");
+        field?.focus();
+        // Typing replaces the text of the last search.
+        field?.select();
+      },
     },
     {
       keys: "?",
@@ -100,16 +106,13 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
               )}
             </For>
             <li class="more">
-              <button type="button" class="place" onClick={() => setOpenDialog("more")}>
-                <Icon name="more" />
-                <span>{t().frame.more}</span>
-              </button>
+              <MoreButton places={placesInMore()} onPress={() => setOpenDialog("more")} />
             </li>
           </ul>
         </nav>
-        <Toasts />
         {foot()}
       </header>
+      <Toasts />
       <div class="page">
         <Banners />
         <main id="main" tabindex="-1">
@@ -121,7 +124,7 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
       <Show when={openDialog() === "more"}>
         <Dialog title={t().frame.more} onClose={close}>
           <ul>
-            <For each={shownPlaces().slice(PAGES_IN_PHONE_BAR)}>
+            <For each={placesInMore()}>
               {(place) => (
                 <li>
                   <PlaceLink place={place} />

@@ -7,6 +7,7 @@ import { Icon } from "../components/icon.tsx";
 import { overview } from "../state/session.ts";
 import { dismissToast, toasts } from "../state/toasts.ts";
 import { clock, t } from "../text/text.ts";
+import { keepOffControls } from "./toast-position.ts";
 
 const toastIcons = { good: "check", warn: "warning", bad: "stop" } as const;
 
@@ -16,7 +17,7 @@ const toastIcons = { good: "check", warn: "warning", bad: "stop" } as const;
  */
 export function Toasts(): JSX.Element {
   return (
-    <section class="toasts" aria-label={t().frame.toasts} aria-live="polite">
+    <section ref={keepOffControls} class="toasts" aria-label={t().frame.toasts} aria-live="polite">
       <For each={toasts()}>
         {(toast) => (
           <div class={`toast tone-${toast.tone}`}>

@@ -1,6 +1,6 @@
 import { useLocation, useNavigate } from "@solidjs/router";
 import { causeTable } from "@todoke/operations/contract/causes";
-import { type JSX, Show } from "solid-js";
+import { createEffect, createMemo, type JSX, on, Show } from "solid-js";
 import { Icon, type IconName } from "../components/icon.tsx";
 import { me, overview } from "../state/session.ts";
 import { t } from "../text/text.ts";
@@ -32,9 +32,20 @@ function toPlacePath(address: string): string {
 
 export const shownPlaces = () => places.filter(({ id }) => id !== "sandbox" || me.data?.sandbox);
 
+/** The search box. It has the text of the search page, and is emptied on any other page. */
 export function Search(): JSX.Element {
   const navigate = useNavigate();
+  const route = useLocation();
   let field!: HTMLInputElement;
+  const path = createMemo(() => route.pathname);
+  const searchedText = createMemo(() =>
+    path() === "/search" ? (new URLSearchParams(route.search).get("text") ?? "") : "",
+  );
+  createEffect(
+    on([path, searchedText], ([, text]) => {
+      field.value = text;
+    }),
+  );
   return (
     <search>
       <form
@@ -44,7 +55,6 @@ export function Search(): JSX.Element {
           const text = field.value.trim();
           if (text === "") return;
           navigate(`/search?${new URLSearchParams({ text })}`);
-          field.value = "";
           field.blur();
         }}
       >
@@ -66,25 +76,57 @@ export function Search(): JSX.Element {
 export function PlaceLink(props: { place: Place }): JSX.Element {
   const route = useLocation();
   const isCurrent = () => toPlacePath(route.pathname) === props.place.path;
-  /** The most urgent problem that this page shows. */
-  const problem = () =>
-    props.place.path !== "/" &&
-    overview.data?.causes.find(
-      ({ code, severity }) =>
-        severity !== "info" && toPlacePath(causeTable[code].page) === props.place.path,
-    );
   return (
     <a class="place" href={props.place.path} aria-current={isCurrent() ? "page" : undefined}>
       <Icon name={props.place.id} />
       <span>{t().frame.places[props.place.id]}</span>
-      <Show when={problem()}>
-        {(cause) => (
-          <span class={`badge badge-${cause().severity}`} title={t().frame.badge}>
-            <span aria-hidden="true">!</span>
-            <span class="unseen">({t().frame.badge})</span>
-          </span>
-        )}
-      </Show>
+      <Badge places={[props.place]} />
     </a>
+  );
+}
+
+/** The pages outside the navigation that are reached from a place under "More". */
+const PATHS_BEHIND_MORE = ["/jobs", "/personal-data"];
+
+/** On a phone, it stands for the places that do not fit the bar: it has their mark and their badge. */
+export function MoreButton(props: { places: readonly Place[]; onPress: () => void }): JSX.Element {
+  const route = useLocation();
+  const isCurrent = () =>
+    [...props.places.map(({ path }) => path), ...PATHS_BEHIND_MORE].includes(
+      toPlacePath(route.pathname),
+    );
+  return (
+    <button
+      type="button"
+      class="place"
+      aria-current={isCurrent() ? "true" : undefined}
+      onClick={() => props.onPress()}
+    >
+      <Icon name="more" />
+      <span>{t().frame.more}</span>
+      <Badge places={props.places} />
+    </button>
+  );
+}
+
+/** Marks the most urgent problem that these places show. The overview shows all, and has no badge. */
+function Badge(props: { places: readonly Place[] }): JSX.Element {
+  const problem = () =>
+    overview.data?.causes.find(
+      ({ code, severity }) =>
+        severity !== "info" &&
+        props.places.some(
+          ({ path }) => path !== "/" && path === toPlacePath(causeTable[code].page),
+        ),
+    );
+  return (
+    <Show when={problem()}>
+      {(cause) => (
+        <span class={`badge badge-${cause().severity}`} title={t().frame.badge}>
+          <span aria-hidden="true">!</span>
+          <span class="unseen">({t().frame.badge})</span>
+        </span>
+      )}
+    </Show>
   );
 }

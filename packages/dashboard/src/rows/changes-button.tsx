@@ -10,7 +10,8 @@ const CURRENT_MILLISECONDS = 65_000;
 
 /**
  * Counts the rows that polls have found or lost. The table adds or removes them after a press.
- * If the last poll is old, because the list is long or polling is paused, it says when that was.
+ * Without changes, it says when the last poll was. If that is old, because the list is long or
+ * polling is paused, it offers an update.
  */
 export function ChangesButton(props: {
   list: Readonly<ListState<unknown>>;
@@ -30,16 +31,22 @@ export function ChangesButton(props: {
     void props.onShow();
   }
   return (
-    <div class="fresh" role="status">
-      <Show when={label()}>
-        <Button icon="up" look="main" small onPress={show}>
-          {label()}
-        </Button>
-      </Show>
-      <Show when={!label() && isOld()}>
-        <Button icon="refresh" small onPress={refresh}>
-          {t().events.oldList(clock(polledAt()))}
-        </Button>
+    <div class="fresh">
+      <div role="status">
+        <Show when={label()}>
+          <Button icon="up" look="main" small onPress={show}>
+            {label()}
+          </Button>
+        </Show>
+        <Show when={!label() && isOld()}>
+          <Button icon="refresh" small onPress={refresh}>
+            {t().events.oldList(clock(polledAt()))}
+          </Button>
+        </Show>
+      </div>
+      {/* Outside the status, or a screen reader would announce every poll. */}
+      <Show when={props.list.loaded && !label() && !isOld()}>
+        <p>{t().events.listAt(clock(polledAt()))}</p>
       </Show>
     </div>
   );

@@ -8,7 +8,8 @@ import {
 import type { DeadLetter, DeadLetterGroup } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { Pill, type Tone } from "../components/pill.tsx";
-import { Id, Moment } from "../components/values.tsx";
+import { stateTones } from "../components/states.tsx";
+import { Id, Moment, WithCode } from "../components/values.tsx";
 import { Tick } from "../forms/fields.tsx";
 import { format, moment, t } from "../text/text.ts";
 import { Guessed } from "./guessed.tsx";
@@ -19,15 +20,6 @@ export const deadLetterPath = (id: string): string => `/dead-letters/${encodeURI
 export const describeReason = (reason: string, error_case?: Advised["error_case"]): string =>
   formatReasonTitle({ reason, error_case }, format);
 export const formatAdviceText = (group: Advised): string => buildReasonAdvice(group, format);
-
-/** A text that marks code with backticks. */
-export function WithCode(props: { text: string }): JSX.Element {
-  return (
-    <For each={props.text.split("`")}>
-      {(part, index) => (index() % 2 ? <code>{part}</code> : part)}
-    </For>
-  );
-}
 
 /** What a reason means and what to do. */
 export function Advice(props: Advised & { isBrief?: boolean }): JSX.Element {
@@ -52,49 +44,69 @@ export function EarlierAttemptAdvice(props: { of: EarlierAttempt }): JSX.Element
 }
 
 const tones = {
-  open: "warn",
+  dead_letter: stateTones.dead_letter,
+  undelivered: stateTones.undelivered,
   queued: "calm",
   resent: "calm",
   resolved: "good",
-  discarded: "idle",
+  discarded: stateTones.discarded,
   erased: "idle",
   meanwhile: "good",
   other_version: "warn",
   other_version_sent: "warn",
+  /** An event with this id was recorded, and this message was not. */
   id_taken: "warn",
 } as const satisfies Record<string, Tone>;
+type Standing = keyof typeof tones;
+
+/** An open row has the name of its state: a dead letter, or undelivered. */
+const toStoredStanding = ({ kind, status }: DeadLetter): Standing =>
+  status === "open" ? kind : status;
 
 /**
- * The state that a dead letter's pill shows. It can say more than `status` if an event with the
- * same id is recorded:
- * - `meanwhile`: the id was recorded after the failure.
- * - `other_version`: it was recorded with other content.
- * - `id_taken`: an event with this id was recorded, and this message was not.
- *
- * `state` is the state of that recorded event.
+ * The most that is known about a dead letter. It can say more than `status` if an event with the
+ * same id is recorded.
  */
-function classifyDeadLetter(deadLetter: DeadLetter): keyof typeof tones {
+function classifyDeadLetter(deadLetter: DeadLetter): Standing {
   const { kind, status, queued, recorded, state } = deadLetter;
   if (deadLetter.erased_at) return "erased";
   if (queued) return "queued";
   if (deadLetter.resent) return "resent";
   // The event with a guessed id may have nothing to do with this dead letter.
-  if (deadLetter.event_id_guessed) return status;
+  if (deadLetter.event_id_guessed) return toStoredStanding(deadLetter);
   if (recorded === "other_version" && state === "sent") return "other_version_sent";
-  return recorded ?? (kind === "dead_letter" && status === "open" && state ? "id_taken" : status);
+  const isIdTaken = kind === "dead_letter" && status === "open" && state;
+  return recorded ?? (isIdTaken ? "id_taken" : toStoredStanding(deadLetter));
 }
 
+function StandingPill(props: { standing: Standing }): JSX.Element {
+  const names = () => ({ ...t().deadLetters.standings, ...t().common.states });
+  return <Pill tone={tones[props.standing]}>{names()[props.standing]}</Pill>;
+}
+
+/** The row's state, and what else is known about it. */
 export function DeadLetterPill(props: { of: DeadLetter }): JSX.Element {
   return (
-    <Pill tone={tones[classifyDeadLetter(props.of)]}>
-      {t().deadLetters.standings[classifyDeadLetter(props.of)]}
-    </Pill>
+    <>
+      <StandingPill standing={toStoredStanding(props.of)} />
+      <FurtherPill of={props.of} />
+    </>
+  );
+}
+
+function FurtherPill(props: { of: DeadLetter }): JSX.Element {
+  return (
+    <Show when={classifyDeadLetter(props.of) !== toStoredStanding(props.of)}>
+      <StandingPill standing={classifyDeadLetter(props.of)} />
+    </Show>
   );
 }
 
 interface TableProps {
   /** The groups that are shown above the list. A row does not repeat what its group says. */
   readonly groups?: readonly DeadLetterGroup[];
+  /** Errors that the page shows elsewhere. A row does not repeat them. */
+  readonly shownErrors?: readonly string[];
   /** Ids of rows that have left the list since it was loaded. */
   readonly gone?: readonly string[];
   readonly selected?: ReadonlySet<string>;
@@ -124,8 +136,9 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
   const isSelected = () => props.selected?.has(id()) === true;
   const isGone = () => props.gone?.includes(id()) === true;
   const group = () => props.groups?.find((candidate) => candidate.id === props.letter.group);
-  // Errors that one line of code has thrown share a group, also with different messages.
-  function isShownByGroup(): boolean {
+  function isErrorShown(): boolean {
+    if (props.shownErrors?.includes(props.letter.detail ?? "")) return true;
+    // Errors that one line of code has thrown share a group, also with different messages.
     const groupError = group()?.example ?? group()?.error;
     // A group has only the start of a long text, without its advice.
     return Boolean(groupError && props.letter.detail?.startsWith(groupError.replace(/…$/, "")));
@@ -144,9 +157,7 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
       </td>
       <td class="cell-state">
         <Show when={!isGone()} fallback={<Pill tone="idle">{t().events.outOfDate}</Pill>}>
-          <Pill tone={tones[props.letter.status]}>
-            {t().deadLetters.standings[props.letter.status]}
-          </Pill>
+          <StandingPill standing={toStoredStanding(props.letter)} />
         </Show>
       </td>
       <th scope="row" class="cell-event_id">
@@ -167,9 +178,7 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
         </Show>
       </td>
       <td class="cell-reason">
-        <Show when={classifyDeadLetter(props.letter) !== props.letter.status}>
-          <DeadLetterPill of={props.letter} />
-        </Show>
+        <FurtherPill of={props.letter} />
         <Show when={!group() || props.groups?.length !== 1}>
           <p>
             <strong>
@@ -185,7 +194,7 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
         <Show when={isMissed(props.letter) && props.letter.recorded_at}>
           {(at) => <p>{t().missed.recordedAt(moment(at()))}</p>}
         </Show>
-        <Show when={!isShownByGroup() && !isMissed(props.letter)}>
+        <Show when={!isErrorShown() && !isMissed(props.letter)}>
           <p class="mono">{props.letter.detail}</p>
         </Show>
       </td>

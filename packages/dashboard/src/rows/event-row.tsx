@@ -1,6 +1,7 @@
 import type { Event, EventState } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
-import { Pill, StatePill } from "../components/pill.tsx";
+import { Pill } from "../components/pill.tsx";
+import { StatePill } from "../components/states.tsx";
 import { EventLink, Moment } from "../components/values.tsx";
 import { Tick } from "../forms/fields.tsx";
 import { number, t } from "../text/text.ts";
@@ -8,7 +9,7 @@ import { ListTable } from "./list-table.tsx";
 
 /**
  * The tab that a row is in. Only the tabs of unsent events show attempts, because only those events
- * differ in them. `parked` means stopped, and `stale` means overdue.
+ * differ in them.
  */
 interface ListProps {
   readonly state?: EventState | undefined;
@@ -28,14 +29,7 @@ export function EventRow(
   },
 ): JSX.Element {
   const words = () => t().events;
-  const deliveryProblems = () => {
-    const { undelivered_to, retried_by = [] } = props.event;
-    const missed = undelivered_to
-      ? [t().event.delivery.undelivered(undelivered_to.join(", "))]
-      : [];
-    return [...missed, ...retried_by.map((name) => t().retrying.atSubscriber(name))];
-  };
-  const hasDeliveryProblem = () => deliveryProblems().length > 0;
+  const hasDeliveryProblem = () => props.event.undelivered_to || props.event.retried_by?.length;
   /** What is unusual about the event. */
   const note = () => {
     const { state, last_error, sent_by = "consumer" } = props.event;
@@ -63,7 +57,7 @@ export function EventRow(
       </td>
       <td class="cell-state">
         <Show when={!props.gone} fallback={<Pill tone="idle">{words().outOfDate}</Pill>}>
-          <StatePill state={props.event.state} isMissed={hasDeliveryProblem()} />
+          <StatePill state={props.event.state} />
         </Show>
       </td>
       <th scope="row" class="cell-event_id">
@@ -92,8 +86,15 @@ export function EventRow(
       </Show>
       <td class="cell-note" title={hasDeliveryProblem() ? undefined : note()}>
         <Show when={hasDeliveryProblem()} fallback={note()}>
-          <For each={deliveryProblems()}>
-            {(problem) => <strong class="undelivered">{problem}</strong>}
+          <Show when={props.event.undelivered_to}>
+            {(names) => (
+              <StatePill state="undelivered">
+                {t().event.delivery.undelivered(names().join(", "))}
+              </StatePill>
+            )}
+          </Show>
+          <For each={props.event.retried_by}>
+            {(name) => <StatePill state="retrying">{t().retrying.atSubscriber(name)}</StatePill>}
           </For>
         </Show>
       </td>

@@ -3,6 +3,7 @@ import { api, now, sendRequest, withAbortSignal } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { Select, TextField } from "../forms/fields.tsx";
+import { HOUR_MILLISECONDS } from "../text/durations.ts";
 import { moment, parseDateTimeField, t, toDateTimeField, zoneName } from "../text/text.ts";
 import type { ListFilter } from "./list-filter.ts";
 
@@ -112,7 +113,8 @@ function TimeFields(props: FilterProps & { label: string }): JSX.Element {
   function chooseRange(range: (typeof RANGES)[number] | "chosen"): void {
     setCustom(range === "custom");
     if (range === "custom" || range === "chosen") return;
-    const from = range === "any" ? undefined : new Date(now() - RANGE_HOURS[range] * 3_600_000);
+    const from =
+      range === "any" ? undefined : new Date(now() - RANGE_HOURS[range] * HOUR_MILLISECONDS);
     props.onChange({ from: from?.toISOString(), to: undefined });
   }
   const renderTimeField = (name: "from" | "to") => (

@@ -1,6 +1,12 @@
-import { For, type JSX } from "solid-js";
+import { children, createMemo, For, type JSX } from "solid-js";
 import { Empty } from "../components/loaded.tsx";
 import { t } from "../text/text.ts";
+
+/** The width of a row's id, in characters of a monospace font. Japanese ones are twice as wide. */
+function measureId(row: unknown): number {
+  const id = (row instanceof Element && row.querySelector(".cell-event_id")?.textContent) || "";
+  return id.length + (id.match(/\P{ASCII}/gu)?.length ?? 0);
+}
 
 /** The table of each list of events, retrying events and dead letters. On a phone, its rows are cards. */
 export function ListTable(props: {
@@ -13,8 +19,13 @@ export function ListTable(props: {
   selectAll?: JSX.Element;
   children: JSX.Element;
 }): JSX.Element {
+  const rows = children(() => props.children);
+  // Each row is its own grid, so the browser cannot fit a column to the longest id.
+  const idCharacters = createMemo(() =>
+    rows.toArray().reduce<number>((longest, row) => Math.max(longest, measureId(row)), 0),
+  );
   return (
-    <div class={`list list-${props.kind}`}>
+    <div class={`list list-${props.kind}`} style={{ "--id-characters": idCharacters() }}>
       <table>
         <caption class="unseen">{props.label}</caption>
         <thead>
@@ -29,7 +40,7 @@ export function ListTable(props: {
             </For>
           </tr>
         </thead>
-        <tbody>{props.children}</tbody>
+        <tbody>{rows()}</tbody>
       </table>
     </div>
   );

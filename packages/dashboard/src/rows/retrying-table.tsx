@@ -1,7 +1,8 @@
-import type { RetryingEvent, RetryReason } from "@todoke/operations/contract";
+import type { RetryingEvent } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { now } from "../api/client.ts";
 import { Pill } from "../components/pill.tsx";
+import { StatePill } from "../components/states.tsx";
 import { EventLink, Id, Moment } from "../components/values.tsx";
 import { number, t } from "../text/text.ts";
 import { EarlierAttemptAdvice } from "./dead-letter-table.tsx";
@@ -23,22 +24,12 @@ export function formatRetryReason({ reason, dependency, error_function }: Retryi
   return t().retrying.reasons[reason] ?? reason;
 }
 
-/** With these reasons, the event only waits: nothing has failed in the event itself. */
-const WAITING_REASONS: readonly RetryReason[] = [
-  "not_yet",
-  "row_missing",
-  "not_committed",
-  "behind_a_failure",
-  "claimed",
-];
-
-export const isFailedRetry = ({ reason }: RetryingEvent): boolean =>
-  !WAITING_REASONS.includes(reason);
-
 export function RetryingTable(props: {
   events: readonly RetryingEvent[];
   /** Ids of rows that have left the list since it was loaded. */
   gone?: readonly string[];
+  /** Errors that the page shows elsewhere. A row does not repeat them. */
+  shownErrors?: readonly string[];
 }): JSX.Element {
   const columns = () => {
     const { state, event_id, event_type, attempts } = t().events.columns;
@@ -57,22 +48,26 @@ export function RetryingTable(props: {
   return (
     <ListTable label={t().frame.places.retrying} kind="retrying" columns={columns()}>
       <For each={props.events}>
-        {(event) => <Row event={event} gone={props.gone?.includes(event.id) === true} />}
+        {(event) => (
+          <Row
+            event={event}
+            gone={props.gone?.includes(event.id) === true}
+            isErrorShown={props.shownErrors?.includes(event.error ?? "") === true}
+          />
+        )}
       </For>
     </ListTable>
   );
 }
 
-function Row(props: { event: RetryingEvent; gone: boolean }): JSX.Element {
+function Row(props: { event: RetryingEvent; gone: boolean; isErrorShown: boolean }): JSX.Element {
   const words = () => t().retrying;
   return (
     <tr classList={{ gone: props.gone }} data-row={props.event.id}>
       <td class="cell-check" />
       <td class="cell-state">
         <Show when={!props.gone} fallback={<Pill tone="idle">{t().events.outOfDate}</Pill>}>
-          <Pill tone={isFailedRetry(props.event) ? "warn" : "calm"}>
-            {isFailedRetry(props.event) ? words().failed : words().waiting}
-          </Pill>
+          <StatePill state="retrying" />
         </Show>
       </td>
       <th scope="row" class="cell-event_id">
@@ -105,13 +100,13 @@ function Row(props: { event: RetryingEvent; gone: boolean }): JSX.Element {
         </Show>
       </td>
       <td class="cell-reason">
-        <Reason event={props.event} />
+        <Reason event={props.event} isErrorShown={props.isErrorShown} />
       </td>
     </tr>
   );
 }
 
-function Reason(props: { event: RetryingEvent }): JSX.Element {
+function Reason(props: { event: RetryingEvent; isErrorShown: boolean }): JSX.Element {
   const words = () => t().retrying;
   const toGroupPath = (group: string) =>
     `/retrying?${new URLSearchParams({ reader: props.event.reader, group })}`;
@@ -122,7 +117,7 @@ function Reason(props: { event: RetryingEvent }): JSX.Element {
           {formatReaderName(props.event.reader)} · {formatRetryReason(props.event)}
         </strong>
       </p>
-      <Show when={props.event.waits_for ?? props.event.error}>
+      <Show when={props.event.waits_for ?? (!props.isErrorShown && props.event.error)}>
         {(text) => <p class="mono">{text()}</p>}
       </Show>
       <EarlierAttemptAdvice of={props.event} />

@@ -1,4 +1,4 @@
-import { t } from "../text/text.ts";
+import { formatCountName, type State } from "../components/states.tsx";
 import { type ListFilter, toQueryString } from "./list-filter.ts";
 
 /** The address of each tab of Events. */
@@ -22,12 +22,9 @@ export function buildTabPath(tab: Tab, { event_type, from, to }: ListFilter = {}
   return path + toQueryString({ ...tabParams, ...type, from, to });
 }
 
-export function formatTabName(tab: Tab): string {
-  const { frame, common, counts } = t();
-  return {
-    ...frame.places,
-    ...common.states,
-    ...counts.tabs,
-    subscribersRetrying: frame.places.retrying,
-  }[tab];
+export function toTabState(tab: Tab): State {
+  if (tab === "letters") return "dead_letter";
+  return tab === "subscribersRetrying" ? "retrying" : tab;
 }
+
+export const formatTabName = (tab: Tab): string => formatCountName(toTabState(tab));

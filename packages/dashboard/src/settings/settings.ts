@@ -14,7 +14,6 @@ export interface Settings {
   readonly zone: (typeof zones)[number];
   /** Whether the page polls the API. */
   readonly live: boolean;
-  /** Whether keyboard shortcuts are on. */
   readonly shortcuts: boolean;
 }
 

@@ -16,7 +16,7 @@ export const dismissToast = (toast: Toast): void =>
 
 /** Shows the result of an action. It disappears after a few seconds, unless it is an error. */
 export function showToast(toast: Toast): void {
-  // The side column has room for two.
+  // More than two would hide too much of the page.
   setToasts((previous) => [...previous.slice(-1), toast]);
   if (toast.tone !== "bad") setTimeout(() => dismissToast(toast), SHOWN_MILLISECONDS);
 }

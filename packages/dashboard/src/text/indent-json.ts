@@ -1,14 +1,11 @@
+import { isJson } from "./json-tokens.ts";
+
 /**
  * Indents JSON by changing only white space, so that large numbers and escapes stay as they were
  * sent. Other text is returned unchanged, and so is JSON that would become too large to edit.
  */
 export function indentJson(text: string): string {
-  if (text.length > 100_000) return text;
-  try {
-    JSON.parse(text);
-  } catch {
-    return text;
-  }
+  if (text.length > 100_000 || !isJson(text)) return text;
   let depth = 0;
   const newLine = (change: number) => {
     depth += change;

@@ -244,10 +244,10 @@ test("an error that only repeats the name of the service is left out", () => {
 
 test.each([
   [600, 630, "Still happening"],
-  [600, 780, "None for 3m"],
+  [600, 780, "No new failures in the last 3m"],
   [10, 15, "Still happening"],
-  [10, 25, "None for 15s"],
-  [0, 2, "None for 2s"],
+  [10, 25, "No new failures in the last 15s"],
+  [0, 2, "No new failures in the last 2s"],
 ])("failures from second 0 to %i, read at %i: %s", (last, read, text) => {
   const group = { first_at: at(0), last_at: at(last) };
   expect(describeGroupStanding(group, at(read), format).text).toBe(text);

@@ -33,6 +33,21 @@ const day = { month: "short", day: "numeric" } as const;
 
 const toEpochMilliseconds = (at: At): number => new Date(at).getTime();
 
+/** How much later than it is a time ahead may read, as a share of the time that is left. */
+const MAX_OVERSTATED_SHARE = 0.05;
+
+/**
+ * Rounds the time that is left to the nearest of the last unit that is shown, so that a new event
+ * with 30 days of retention does not expire "in 29d". It rounds down where rounding up would promise
+ * too much: a deadline in 1h 31m is not "in 2h".
+ */
+function roundSecondsAhead(secondsAhead: number, units: number): number {
+  const shownUnits = UNITS.filter(([, size]) => size <= secondsAhead).slice(0, units);
+  const step = shownUnits.at(-1)?.[1] ?? 1;
+  const nearest = Math.round(secondsAhead / step) * step;
+  return nearest > secondsAhead * (1 + MAX_OVERSTATED_SHARE) ? nearest - step : nearest;
+}
+
 /** Numbers and times in the reader's language and time zone. */
 export function createFormat({ t, language, zone, now }: FormatSettings) {
   const number = (value: number): string => value.toLocaleString(language());
@@ -127,12 +142,17 @@ export function createFormat({ t, language, zone, now }: FormatSettings) {
   /** "3m 12s": the time since `at` by the server's clock, updated every second. */
   const age = (at: At): string => duration((now() - toEpochMilliseconds(at)) / 1_000);
 
-  /** "3m 12s ago", "in 2d 4h". @param units 1 where there is little room */
+  /**
+   * "3m 12s ago", rounded down, or "in 2d 4h", rounded by {@link roundSecondsAhead}.
+   *
+   * @param units 1 where there is little room
+   */
   function relative(at: At, units = 2): string {
     const since = (now() - toEpochMilliseconds(at)) / 1_000;
     if (Math.abs(since) < 1) return t().common.justNow;
-    const text = duration(Math.abs(since), units);
-    return since > 0 ? t().common.ago(text) : t().common.ahead(text);
+    if (since > 0) return t().common.ago(duration(since, units));
+    // Rounded before it is split into units, so 23h 50m becomes "1d" and not "24h".
+    return t().common.ahead(duration(roundSecondsAhead(-since, units), units));
   }
 
   return {

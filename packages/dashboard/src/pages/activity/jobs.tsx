@@ -21,6 +21,7 @@ import { More, Table } from "../../components/table.tsx";
 import { EventLink, Id, Moment } from "../../components/values.tsx";
 import type { IdempotencyHeader } from "../../forms/action-dialog.tsx";
 import { Select } from "../../forms/fields.tsx";
+import { BackLink } from "../../layout/back-link.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { deadLetterPath, describeReason } from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
@@ -28,8 +29,7 @@ import { formatPeriod } from "../../rows/list-bar.tsx";
 import { showToast } from "../../state/toasts.ts";
 import { duration, moment, number, t } from "../../text/text.ts";
 
-// A job is a bulk action, such as a redrive of dead letters, and runs on the server. This file
-// starts jobs, shows their progress and results, and stops them.
+// Starts jobs, shows their progress and results, and stops them.
 
 const ACCEPT_WAIT_MILLISECONDS = 1_500;
 
@@ -62,7 +62,6 @@ export const startJob = (json: JobBody, idempotency: IdempotencyHeader): Promise
     }),
   );
 
-/** `watching`: the job has queued all dead letters, and waits for their results. */
 const isOpen = ({ state }: Job): boolean => state === "running" || state === "watching";
 
 type Outcome = Pick<JobResult, "outcome" | "detail">;
@@ -358,11 +357,7 @@ function JobResults(props: { id: string }): JSX.Element {
     <>
       <PageHead
         title={polled.data ? t().activity.actions[polled.data.job.kind] : t().jobs.title}
-        above={
-          <a class="above" href="/activity">
-            {t().frame.places.activity}
-          </a>
-        }
+        above={<BackLink href="/activity">{t().frame.places.activity}</BackLink>}
       />
       <Loaded of={polled}>
         {(results) => (

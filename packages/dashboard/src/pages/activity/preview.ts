@@ -1,9 +1,11 @@
 // What the dialogs "Send again" and "Repeat handler" share: a selection of events, and the preview
 // that says what a job would do with them.
+
 import type { Event, EventFilter, JobPreview, JobPreviewBody } from "@todoke/operations/contract";
 import { createMemo, createSignal } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";
+import { DAY_MILLISECONDS } from "../../text/durations.ts";
 import { parseDateTimeField, toDateTimeField } from "../../text/text.ts";
 import { sumCounts } from "./jobs.tsx";
 
@@ -31,8 +33,6 @@ export const toExactCount = (total: Selection["total"]): number | undefined =>
  */
 export const toConfirmedTotal = (total: Selection["total"]): JobPreviewBody["confirmed"] =>
   total?.read_at ? { at: total.read_at, count: toExactCount(total) } : undefined;
-
-const DAY_MILLISECONDS = 86_400_000;
 
 export type Range = ReturnType<typeof createRange>;
 
@@ -83,8 +83,8 @@ export function createPreview(options: {
   readonly onAnswer?: (response: JobPreview) => void;
 }) {
   const { request, ticks, onAnswer } = options;
-  // `steps` requests the preview's pages one after another. Each item of a page counts the events
-  // of one type with one `forecast`: what the job or a subscriber would do with them.
+  // Each item of a page counts the events of one type with one forecast: what the job or a
+  // subscriber would do with them.
   const steps = createMemo(() => {
     const json = request();
     if (json === undefined) return undefined;
@@ -97,6 +97,7 @@ export function createPreview(options: {
   });
   const responses = () => steps()?.answers() ?? [];
   const first = () => responses()[0];
+  /** All pages of the preview are read. */
   const isCounted = () => steps()?.state() === "done";
   const allItems = () => responses().flatMap((response) => response.items);
   const isTicked = (type: string) => ticks()?.hasType(type) ?? true;

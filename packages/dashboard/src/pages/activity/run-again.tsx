@@ -34,11 +34,8 @@ export function RunAgainDialog(
   // No type is ticked at first. Otherwise the dialog would open with a whole day of handled events
   // selected, such as mails that were already delivered.
   const range = createRange("none", props.times);
-  // The events that the caller has selected. Without them, the admin chooses times and types in
-  // `range`.
   const events = event ? { event_ids: [event.event_id] } : props.events;
   const total = events && props.total;
-  // Limits a job with a filter to the events that the caller's list has counted.
   const confirmed = toConfirmedTotal(total);
   const mayBeSeveral = !event && total?.count !== 1;
   const [rate, setRate] = createSignal<Rate>(10);
@@ -57,7 +54,6 @@ export function RunAgainDialog(
     events: events ?? range.filter(),
     confirmed,
   });
-  // Asks the API what the job would do. With `ticks`, it counts only the types that are ticked.
   const preview = createPreview({
     request: () => (subscriber() ? request() : undefined),
     ticks: () => (events ? undefined : range),
@@ -74,7 +70,6 @@ export function RunAgainDialog(
   }
 
   async function startRerun(reason: string, idempotency: IdempotencyHeader): Promise<undefined> {
-    // `asShown` limits the job to what the admin has seen and ticked.
     const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
     // The key depends on the subscriber. If a response is lost and the admin then chooses another
     // subscriber, the API must not take the new job for a repetition.
@@ -141,7 +136,6 @@ export function RunAgainDialog(
 /** Returns all names as the only page for `createSteps`, which follows `next_cursor`. */
 async function loadSubscribers(signal: AbortSignal) {
   const { items } = await sendRequest(api.subscribers.$get({}, withAbortSignal(signal)));
-  // Only subscribers that were created with `subscribe` have `progress`.
   const names = items.flatMap(({ name, progress }) => (progress ? name : []));
   return { names: names.toSorted(), next_cursor: undefined };
 }

@@ -23,10 +23,6 @@ import { RunAgainDialog } from "./run-again.tsx";
 // The dialog "Send again". The recipient decides which of the API's three actions it uses: a
 // republish for all subscribers, a resend for an undelivered notification, and otherwise a replay
 // to one subscriber.
-//
-// Before it sends, the dialog asks the API for a preview of the action. The preview lists the
-// possible recipients, and gives each event a "forecast": what the job or a subscriber would do
-// with it.
 
 /**
  * The caller passes one of these:
@@ -39,6 +35,8 @@ import { RunAgainDialog } from "./run-again.tsx";
  */
 interface Props extends Selection {
   readonly letters?: Extract<JobBody, { letters: unknown }>["letters"] | undefined;
+  /** If `letters` is one notification: the id by which the dialog names it. */
+  readonly name?: string | undefined;
   readonly onSent?: (() => void) | undefined;
   readonly onClose: () => void;
 }
@@ -76,10 +74,9 @@ function SendForm(
   const words = () => t().sendAgain;
   // Not reactive: the selection must not change while the operator reads the dialog.
   const { event, events, letters, subscriber, total, range } = props;
+  const name = event?.event_id ?? props.name;
   const exactTotal = toExactCount(total);
   const [isOnlyUndelivered, setOnlyUndelivered] = createSignal(!!letters);
-  // From the preview: the subscribers that can be chosen. One has `message_ids` if each selected
-  // event is undelivered to it, and those notifications are then resent.
   const [recipients, setRecipients] = createSignal<JobPreview["recipients"]>();
   const [chosenRecipient, setChosenRecipient] = createSignal(subscriber);
   // The operator's consent to publish an event again that is already sent.
@@ -108,7 +105,6 @@ function SendForm(
 
   function request(): JobPreviewBody {
     const undeliveredSelection = undelivered();
-    // `confirmed` limits the job to the events that the caller's list has counted.
     const confirmed = isRange() ? undefined : toConfirmedTotal(total);
     if (undeliveredSelection)
       return { action: "undelivered.resend", letters: undeliveredSelection, confirmed };
@@ -122,7 +118,6 @@ function SendForm(
 
   const preview = createPreview({
     request,
-    // The operator can untick event types only in a replay of a range.
     ticks: () => (isRange() && isReplay() ? range : undefined),
     onAnswer(response) {
       if (!recipients()) setRecipients(response.recipients);
@@ -131,7 +126,6 @@ function SendForm(
         setChosenRecipient(response.only_undelivered_to);
     },
   });
-  // `isCounted`: all pages of the preview are read. `countWith`: its count for these forecasts.
   const { isCounted, countWith } = preview;
   /**
    * How many would be sent: from the finished preview, or else from the caller. Undefined if
@@ -140,8 +134,10 @@ function SendForm(
   const count = () => (isCounted() ? countWith("sent") : isRange() ? undefined : exactTotal);
   const isMany = () => !event && (isRange() || total?.count !== 1);
 
-  const hint = () =>
-    isOnlyUndelivered() ? words().fixed : isEventUnsent() ? words().pending : undefined;
+  function hint(): string | undefined {
+    if (isOnlyUndelivered()) return words().fixed;
+    return isEventUnsent() && event?.state !== "no_notification" ? words().pending : undefined;
+  }
   /** @returns the warning that no handler would run, or false if one may run */
   function findNoHandlerWarning(): string | false {
     if (countWith(...MAY_BE_HANDLED) > 0) return false;
@@ -154,10 +150,8 @@ function SendForm(
   // A preview can fail during an outage. Sending the operator's own selection to all subscribers
   // must still work then, and so must resending undelivered notifications.
   const needsCount = () => isReplay() || isRange();
-  /** What the operator must type to confirm. */
   const phrase = () =>
     needsCount() && isMany() && isCounted() && count() ? `send ${count()}` : undefined;
-  /** @returns why the form cannot be submitted, or undefined if it can */
   function refusal(): string | undefined {
     if (count() === 0) return words().nothing;
     if (!isCounted() && needsCount()) return words().noPreview;
@@ -172,12 +166,12 @@ function SendForm(
       const json = { reason, force: force() };
       const route = api.events[":event_id"].republish;
       const { outcome, error } = await sendRequest(route.$post({ param, json, ...idempotency }));
+      props.onSent?.();
       if (outcome !== "sent") return { tone: "warn", text: words().stillPending(error ?? "") };
       return warning
         ? { tone: "warn", text: `${words().done} ${warning}` }
         : { tone: "good", text: words().done };
     }
-    // `asShown` limits the job to what the operator has seen and ticked in the preview.
     const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
     // The key depends on the recipient. If a response is lost and the operator then chooses another
     // recipient, the API must not take the new job for a repetition.
@@ -201,7 +195,7 @@ function SendForm(
     >
       {/* With the focus on the reason, a phone would scroll past the times and types. */}
       <div autofocus={!!subscriber} tabindex="-1" class="stack send-again">
-        {event && <Id whole text={event.event_id} />}
+        {name && <Id whole text={name} />}
         <Select
           label={words().toWhom}
           hint={hint()}

@@ -1,8 +1,9 @@
 // The buttons and dialogs that start a job on dead letters or undelivered notifications: redrive,
 // resend, discard and restore.
-import type { JobBody } from "@todoke/operations/contract";
+import type { DeadLetter, JobBody } from "@todoke/operations/contract";
 import { createSignal, type JSX, Show } from "solid-js";
 import { Button, type ButtonProps } from "../../components/button.tsx";
+import { Id } from "../../components/values.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, startJob } from "../activity/jobs.tsx";
@@ -11,26 +12,52 @@ import { SendAgainDialog } from "../activity/send-again.tsx";
 
 type Request = Extract<JobBody, { letters: unknown }>;
 
+/** What a dead letter, or a group of them, says about its failure. */
+type Cause = Pick<DeadLetter, "reason" | "error_case">;
+
 interface Selection {
   readonly filter: Request["letters"];
   readonly count: number;
   /** With a filter: when the API counted. The job leaves out what began to match later. */
   readonly countedAt?: string | undefined;
+  /** The causes of the selection, as far as the page has loaded them. */
+  readonly causes?: readonly Cause[];
+  /** If one dead letter is selected: the id by which the dialog names it. */
+  readonly name?: string | undefined;
 }
 
 interface Props extends Selection {
   readonly kind: string;
+  /** On the page of one dead letter, the buttons have no count. */
+  readonly hidesCount?: boolean;
   readonly look?: ButtonProps["look"];
   readonly onStarted?: (() => void) | undefined;
 }
 
-/** A button that opens the dialog of an action on dead letters. */
+/** The id that a dead letter's row and page show. */
+export function nameDeadLetter({
+  event_id,
+  event_id_guessed,
+  message_id,
+}: Pick<DeadLetter, "event_id" | "event_id_guessed" | "message_id">): string {
+  const id = event_id ?? message_id;
+  return event_id_guessed ? `${id} ${t().deadLetters.guessed}` : id;
+}
+
+function formatAction(
+  action: Exclude<Request["action"], "undelivered.resend">,
+  { count, hidesCount }: Props,
+): string {
+  const { verb, submit } = t().deadLetters.dialogs[action];
+  return hidesCount ? verb : submit(number(count));
+}
+
 function JobButton(props: Props & { action: Request["action"] }): JSX.Element {
   const [isOpen, setOpen] = createSignal(false);
   const label = () =>
     props.action === "undelivered.resend"
       ? t().sendAgain.open
-      : `${t().deadLetters.dialogs[props.action].submit(number(props.count))} …`;
+      : `${formatAction(props.action, props)} …`;
   return (
     <>
       <Button
@@ -55,15 +82,33 @@ const isSendAction = (action: Request["action"]) =>
 
 function JobDialog(props: Props & { action: Request["action"]; onClose: () => void }): JSX.Element {
   // Not reactive, so that the number does not change while the operator reads it.
-  const { action, filter: letters, count, countedAt, onStarted, onClose } = props;
+  const {
+    action,
+    filter: letters,
+    count,
+    countedAt,
+    causes = [],
+    name,
+    onStarted,
+    onClose,
+  } = props;
   if (action === "undelivered.resend") {
     const total = { count, read_at: countedAt };
-    return <SendAgainDialog letters={letters} total={total} onSent={onStarted} onClose={onClose} />;
+    return (
+      <SendAgainDialog
+        letters={letters}
+        name={name}
+        total={total}
+        onSent={onStarted}
+        onClose={onClose}
+      />
+    );
   }
   const [rate, setRate] = createSignal<Rate>(isSendAction(action) ? 50 : 200);
   const words = t().deadLetters;
-  const { submit, body } = words.dialogs[action];
-  const title = submit(number(count));
+  const { body, bodyForOne } = words.dialogs[action];
+  const title = formatAction(action, props);
+  const phrase = props.hidesCount ? "discard" : `discard ${count}`;
   const isDiscard = action === "dead_letters.discard";
   return (
     <ActionDialog
@@ -71,7 +116,7 @@ function JobDialog(props: Props & { action: Request["action"]; onClose: () => vo
       submit={title}
       look={isDiscard ? "danger" : "main"}
       needs={getRequiredRole(action)}
-      phrase={isDiscard ? `discard ${count}` : undefined}
+      phrase={isDiscard ? phrase : undefined}
       onClose={onClose}
       act={async (reason, idempotency) => {
         const confirmed = countedAt === undefined ? undefined : { at: countedAt, count };
@@ -83,10 +128,10 @@ function JobDialog(props: Props & { action: Request["action"]; onClose: () => vo
         return undefined;
       }}
     >
-      <p>{body}</p>
-      {/* The API cannot check Postgres. After a crash, a dead letter with any reason can have committed rows there. */}
+      {name && <Id whole text={name} />}
+      <p>{count === 1 ? bodyForOne : body}</p>
       <Show when={isDiscard && props.kind === "dead_letter"}>
-        <p class="caution">{words.rowsMayBeWritten}</p>
+        <PostgresWarning isLikely={causes.some(hasRowsInPostgres)} />
       </Show>
       <Show when={isDiscard && props.kind === "undelivered"}>
         <p class="caution">{words.leavesNoReceipt}</p>
@@ -98,6 +143,23 @@ function JobDialog(props: Props & { action: Request["action"]; onClose: () => vo
         </Show>
       </Show>
     </ActionDialog>
+  );
+}
+
+const hasRowsInPostgres = ({ reason, error_case }: Cause): boolean =>
+  reason === "notification_missing" || error_case === "may_be_committed";
+
+/**
+ * The API does not know whether the app uses Postgres, and after a crash, a dead letter with any
+ * reason can have committed rows there. So each discard has the first sentence. The rest is folded,
+ * unless a cause says that such rows are likely.
+ */
+function PostgresWarning(props: { isLikely: boolean }): JSX.Element {
+  return (
+    <details class="postgres-warning" classList={{ caution: props.isLikely }} open={props.isLikely}>
+      <summary>{t().deadLetters.rowsMayBeWritten}</summary>
+      <p>{t().deadLetters.rowsMayBeWrittenBody}</p>
+    </details>
   );
 }
 

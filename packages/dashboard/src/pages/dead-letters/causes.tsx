@@ -3,6 +3,7 @@ import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { Panel } from "../../components/panel.tsx";
 import { Pill } from "../../components/pill.tsx";
+import { stateTones } from "../../components/states.tsx";
 import { More } from "../../components/table.tsx";
 import {
   Advice,
@@ -100,7 +101,9 @@ function Group(props: {
             when={!isMissed(props.group)}
             fallback={<span>{t().missed.foundAt(moment(props.group.first_at))}</span>}
           >
-            <Pill tone={standing().isHappening ? "bad" : "idle"}>{standing().text}</Pill>
+            <Pill tone={standing().isHappening ? stateTones[props.group.kind] : "idle"}>
+              {standing().text}
+            </Pill>
             <span>
               {words().since(
                 moment(props.group.first_at),

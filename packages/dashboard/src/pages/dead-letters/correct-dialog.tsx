@@ -39,8 +39,7 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
   const { message_id, revision, body: stored = "" } = props.of;
   const param = { message_id: encodeURIComponent(message_id) };
 
-  // In a body from SNS, the operator edits either the payload or the whole envelope. `editable` has
-  // the text for that part, and turns the edited text back into a body.
+  // In a body from SNS, the operator edits either the payload or the whole envelope.
   const [isWhole, setWhole] = createSignal(false);
   const [editable, setEditable] = createSignal(toEditableBody(stored, "payload"));
   const [text, setText] = createSignal(editable().text);
@@ -65,7 +64,6 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
     setChecked({ ...json, ...(await response.catch((error: unknown) => ({ error }))) });
     setBusy(false);
   }
-  /** Why the body cannot be sent yet. */
   const refusal = () => {
     const checkedBody = currentCheck();
     if (checkedBody === undefined) return words().checkFirst;

@@ -8,6 +8,7 @@ import { Button } from "../../components/button.tsx";
 import { Loaded } from "../../components/loaded.tsx";
 import { Fact, Facts, Panel } from "../../components/panel.tsx";
 import { CodeBlock, EventLink, Id, Moment } from "../../components/values.tsx";
+import { BackLink } from "../../layout/back-link.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { DeadLetterChain } from "../../rows/chain.tsx";
 import {
@@ -22,7 +23,7 @@ import { indentJson } from "../../text/indent-json.ts";
 import { splitSnsEnvelope } from "../../text/message-body.ts";
 import { moment, t } from "../../text/text.ts";
 import { JobLink } from "../activity/jobs.tsx";
-import { DeadLetterActions } from "./actions.tsx";
+import { DeadLetterActions, nameDeadLetter } from "./actions.tsx";
 import { BodyDiff } from "./body-diff.tsx";
 import { CorrectDialog } from "./correct-dialog.tsx";
 
@@ -55,13 +56,40 @@ function Details(props: { id: string }): JSX.Element {
   return (
     <>
       <PageHead
-        title={polled.data?.event_id_guessed ? `${name()} ${words().guessed}` : name()}
+        title={polled.data ? nameDeadLetter(polled.data) : id}
         heading={<Id whole text={name()} />}
-        beside={<Guessed of={polled.data ?? {}} />}
-        above={
-          <a class="above" href={`/dead-letters?kind=${kind()}`}>
-            {words().kinds[kind()]}
-          </a>
+        above={<BackLink href={`/dead-letters?kind=${kind()}`}>{words().kinds[kind()]}</BackLink>}
+        beside={
+          <Show when={polled.data}>
+            {(deadLetter) => (
+              <>
+                <Guessed of={deadLetter()} />
+                <DeadLetterPill of={deadLetter()} />
+              </>
+            )}
+          </Show>
+        }
+        actions={
+          <Show when={polled.data}>
+            {(deadLetter) => (
+              <DeadLetterActions
+                hidesCount
+                kind={kind()}
+                status={deadLetter().status}
+                cannotBeSent={lacksNotification(deadLetter())}
+                count={1}
+                filter={{ message_ids: [id] }}
+                causes={[deadLetter()]}
+                name={nameDeadLetter(deadLetter())}
+              >
+                <Show when={kind() === "dead_letter"}>
+                  <Button needs="operator" onPress={() => setCorrecting(true)}>
+                    {words().correct} …
+                  </Button>
+                </Show>
+              </DeadLetterActions>
+            )}
+          </Show>
         }
       />
       <Loaded of={polled}>
@@ -70,22 +98,6 @@ function Details(props: { id: string }): JSX.Element {
             <Show when={deadLetter().event_id_guessed}>
               <p class="quiet">{words().guessedBody}</p>
             </Show>
-            <div class="line">
-              <DeadLetterPill of={deadLetter()} />
-              <DeadLetterActions
-                kind={kind()}
-                status={deadLetter().status}
-                cannotBeSent={lacksNotification(deadLetter())}
-                count={1}
-                filter={{ message_ids: [id] }}
-              >
-                <Show when={kind() === "dead_letter"}>
-                  <Button needs="operator" onPress={() => setCorrecting(true)}>
-                    {words().correct} …
-                  </Button>
-                </Show>
-              </DeadLetterActions>
-            </div>
             <Failure of={deadLetter()} />
             <Panel title={words().message}>
               <Show
@@ -123,7 +135,7 @@ function Details(props: { id: string }): JSX.Element {
               <Facts>
                 <Fields
                   of={deadLetter()}
-                  names={["message_id", "receive_count", "version", "code_sha256"]}
+                  names={["reason", "message_id", "receive_count", "version", "code_sha256"]}
                 />
               </Facts>
             </details>
@@ -146,7 +158,7 @@ function explainMissingBody({ erased_at, error_case }: DeadLetterDetail): string
 function Failure(props: { of: DeadLetterDetail }): JSX.Element {
   const words = () => t().deadLetters;
   return (
-    <Panel title={describeReason(props.of.reason, props.of.error_case)} note={props.of.reason}>
+    <Panel title={describeReason(props.of.reason, props.of.error_case)}>
       <Show when={!isMissed(props.of)}>
         <p class="mono">{props.of.detail}</p>
       </Show>

@@ -11,34 +11,43 @@ import { createPolled } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { Empty, Loaded } from "../../components/loaded.tsx";
-import { Fact, Finding } from "../../components/panel.tsx";
-import { Pill, progressTones, toShownState } from "../../components/pill.tsx";
-import { Moment } from "../../components/values.tsx";
+import { Figure, Finding } from "../../components/panel.tsx";
+import { Pill, progressTones, type Tone } from "../../components/pill.tsx";
+import { formatCountName, StatePill, stateTones } from "../../components/states.tsx";
+import { Moment, WithCode } from "../../components/values.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
-import { WithCode } from "../../rows/dead-letter-table.tsx";
+import { judgeSubscriber, markLooks } from "../../rows/health.ts";
 import { followOverview, overview } from "../../state/session.ts";
 import { format, number, relative, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
 
-const tones = { ...progressTones, unconfirmed: "warn", unmonitored: "idle" } as const;
+const tones = { ...progressTones, unconfirmed: "warn" } as const;
 
 /**
  * The state that the overview shows. Errors and undelivered notifications are shown as separate
  * labels beside it.
  */
-const classifySubscriber = ({ state, progress }: Subscriber) =>
-  state === "unconfirmed" ? state : progress ? toShownState(progress) : "unmonitored";
+const classifySubscriber = (subscriber: Subscriber) =>
+  subscriber.state === "unconfirmed"
+    ? "unconfirmed"
+    : judgeSubscriber(subscriber, overview.data).state;
+
+/** The label Errors has the colour that it has on the overview. */
+function chooseErrorTone(subscriber: Subscriber): Tone {
+  const { mark } = judgeSubscriber(subscriber, overview.data);
+  return markLooks[mark?.severity ?? "warning"].tone;
+}
 
 /**
  * The sort order: subscribers with a problem come first. Idle and flowing have the same rank, so
- * that healthy subscribers keep their order. The rank is the index of the first condition that is
- * true.
+ * that healthy subscribers keep their order.
  */
 function rankSubscriber(subscriber: Subscriber): number {
   const standing = classifySubscriber(subscriber);
   return [
     standing === "stalled",
+    standing === "critical",
     subscriber.state === "failing",
     standing === "givingUp",
     standing === "behind",
@@ -99,7 +108,7 @@ export function SubscribersPage(): JSX.Element {
             when={page().total > 0 || missing()?.length}
             fallback={<Empty kind="nothing" title={words().none} />}
           >
-            <ul class="panel findings" aria-label={words().title}>
+            <ul class="findings subscribers" aria-label={words().title}>
               <For each={missing()}>
                 {(cause) => (
                   <Finding
@@ -158,20 +167,23 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
   return (
     <Finding
       tone={tones[classifySubscriber(subscriber())]}
-      standing={{ ...t().pipeline.states, ...words().states }[classifySubscriber(subscriber())]}
+      standing={
+        { ...t().pipeline.states, unconfirmed: words().unconfirmed }[
+          classifySubscriber(subscriber())
+        ]
+      }
       title={
         <>
           {subscriber().name}{" "}
           <Show when={subscriber().failing}>
-            <Pill tone="warn">{t().pipeline.marks.errors}</Pill>
+            <Pill tone={chooseErrorTone(subscriber())}>{t().pipeline.marks.errors}</Pill>
           </Show>{" "}
           <Show when={subscriber().undelivered > 0}>
-            <Pill tone="warn">{t().pipeline.marks.undelivered}</Pill>
+            <StatePill state="undelivered" />
           </Show>
         </>
       }
       action={
-        // Only subscribers that were created with `subscribe` have `progress`.
         <Show when={subscriber().progress || subscriber().undelivered > 0}>
           <Button icon="send" needs="operator" onPress={props.onSendAgain}>
             {t().sendAgain.open}
@@ -179,61 +191,28 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
         </Show>
       }
     >
-      <dl class="line evidence">
-        <Show when={subscriber().progress?.since}>
-          {(since) => (
-            <Fact name={words().since}>
-              <Moment at={since()} />
-            </Fact>
-          )}
-        </Show>
-        <Show when={subscriber().waiting !== undefined}>
-          <Fact name={words().waiting}>{number(subscriber().waiting ?? 0)}</Fact>
-        </Show>
-        <Show when={subscriber().progress?.oldest_at ?? subscriber().oldest_at}>
-          {(at) => (
-            <Fact name={words().oldest}>
-              <Moment at={at()} as="age" />
-            </Fact>
-          )}
-        </Show>
-        <Show when={subscriber().progress?.retrying}>
-          {(count) => (
-            <Fact name={t().overview.retrying}>
-              <a href={buildRetryingPath(subscriber().name)}>{number(count())}</a>
-            </Fact>
-          )}
-        </Show>
-        <Rate name={words().arriving} perMinute={subscriber().progress?.arriving_per_minute} />
-        <Rate name={words().finished} perMinute={subscriber().progress?.finished_per_minute} />
-        <Rate
-          name={t().pipeline.givenUpTitle}
-          perMinute={subscriber().progress?.given_up_per_minute}
-        />
-        <Show when={subscriber().undelivered}>
-          <Fact name={words().states.undelivered}>
-            <a
-              href={`/dead-letters?kind=undelivered&subscriber=${encodeURIComponent(subscriber().name)}`}
-            >
-              {number(subscriber().undelivered)}
-            </a>
-          </Fact>
-        </Show>
-      </dl>
-      <Show when={subscriber().types}>
-        {(types) => <p class="quiet small">{words().onlyTypes(types().join(", "))}</p>}
+      <Show when={subscriber().progress?.since}>
+        {(since) => (
+          <p class="subscriber-since">
+            {words().since} <Moment at={since()} />
+          </p>
+        )}
+      </Show>
+      <SubscriberFigures subscriber={subscriber()} />
+      <Show when={advice()}>{(text) => <p class="subscriber-advice">{text()}</p>}</Show>
+      <Show when={subscriber().failing}>
+        {(failing) => (
+          <div>
+            <p>{words().failures(number(failing().failures), relative(failing().failed_at))}</p>
+            <p class="error">{failing().error}</p>
+          </div>
+        )}
       </Show>
       <For each={subscriber().notes}>
         {({ kind, event_type }) => <p class="quiet small">{words().notes[kind](event_type)}</p>}
       </For>
-      <Show when={advice()}>{(text) => <p>{text()}</p>}</Show>
-      <Show when={subscriber().failing}>
-        {(failing) => (
-          <p>
-            {words().failures(number(failing().failures), relative(failing().failed_at))}
-            <code class="cause-error">{failing().error}</code>
-          </p>
-        )}
+      <Show when={subscriber().types}>
+        {(types) => <p class="quiet small">{words().onlyTypes(types().join(", "))}</p>}
       </Show>
       <Show when={subscriber().check}>
         {(check) => (
@@ -246,10 +225,67 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
   );
 }
 
-function Rate(props: { name: string; perMinute: number | undefined }): JSX.Element {
+/** Every subscriber has the same figures in the same places, so that they can be compared. */
+function SubscriberFigures(props: { subscriber: Subscriber }): JSX.Element {
+  const words = () => t().subscribers;
+  const progress = () => props.subscriber.progress;
+  const oldestAt = () => progress()?.oldest_at ?? props.subscriber.oldest_at;
+  // A subscriber that was not created with `subscribe` does not report what it has given up, so its
+  // count of 0 proves nothing.
+  const undelivered = () => props.subscriber.undelivered || (progress() && 0);
+  // The API leaves out a rate of 0.
+  const givenUp = () =>
+    progress()?.finished_per_minute === undefined
+      ? undefined
+      : (progress()?.given_up_per_minute ?? 0);
+  const undeliveredPath = () =>
+    `/dead-letters?kind=undelivered&subscriber=${encodeURIComponent(props.subscriber.name)}`;
   return (
-    <Show when={props.perMinute !== undefined}>
-      <Fact name={props.name}>{t().subscribers.perMinute(number(props.perMinute ?? 0))}</Fact>
+    <Show
+      when={props.subscriber.waiting !== undefined || oldestAt() || undelivered() !== undefined}
+    >
+      <dl class="subscriber-figures">
+        <Count name={words().waiting} value={props.subscriber.waiting} />
+        <Figure name={words().oldest}>
+          <Moment at={oldestAt()} as="age" />
+        </Figure>
+        <Count
+          name={formatCountName("retrying")}
+          tone={stateTones.retrying}
+          value={progress()?.retrying}
+          href={buildRetryingPath(props.subscriber.name)}
+        />
+        <Count
+          name={formatCountName("undelivered")}
+          tone={stateTones.undelivered}
+          value={undelivered()}
+          href={undeliveredPath()}
+        />
+        <Count name={words().arriving} value={progress()?.arriving_per_minute} isRate />
+        <Count name={words().finished} value={progress()?.finished_per_minute} isRate />
+        <Count name={t().pipeline.givenUpTitle} value={givenUp()} isRate />
+      </dl>
     </Show>
+  );
+}
+
+/** A count that the API does not give is a dash, never 0. Only a count above 0 links to its list. */
+function Count(props: {
+  name: string;
+  value: number | undefined;
+  tone?: Tone;
+  href?: string;
+  isRate?: boolean;
+}): JSX.Element {
+  const text = () => {
+    if (props.value === undefined) return t().common.none;
+    return props.isRate ? t().subscribers.perMinute(number(props.value)) : number(props.value);
+  };
+  return (
+    <Figure name={props.name} href={props.value ? props.href : undefined}>
+      <span class={props.value ? `count-value tone-${props.tone ?? "plain"}` : "quiet"}>
+        {text()}
+      </span>
+    </Figure>
   );
 }

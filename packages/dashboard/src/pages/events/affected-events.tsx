@@ -1,6 +1,5 @@
-// Lists exactly the events of one problem of lost work, in which a step ended without an error but
-// its work was lost or done twice. The overview has the ids of these events, even after they have
-// expired.
+// Lists exactly the events of one problem of lost work. The overview has the ids of these events,
+// even after they have expired.
 import { useLocation } from "@solidjs/router";
 import {
   buildAffectedEventsPath,

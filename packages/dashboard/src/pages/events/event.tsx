@@ -14,10 +14,11 @@ import { Button } from "../../components/button.tsx";
 import { Icon } from "../../components/icon.tsx";
 import { Empty, Loaded, Skeleton } from "../../components/loaded.tsx";
 import { Fact, Facts, Panel } from "../../components/panel.tsx";
-import { Pill, StatePill } from "../../components/pill.tsx";
+import { Pill } from "../../components/pill.tsx";
+import { StatePill } from "../../components/states.tsx";
 import { CodeBlock, Id } from "../../components/values.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
-import { previousUrl } from "../../layout/frame.tsx";
+import { BackLink } from "../../layout/back-link.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { EventChain, OpenLinkedDeadLetter } from "../../rows/chain.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
@@ -30,6 +31,7 @@ import { RunAgainDialog } from "../activity/run-again.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
 import { describeDelivery } from "./delivery.ts";
 import { createDeliveries, Timeline } from "./timeline.tsx";
+import { findUnrecordedState } from "./unrecorded.ts";
 
 /**
  * The page of one event: its state, timeline, notification and business rows, and the actions on
@@ -62,12 +64,14 @@ function OneEvent(props: { id: string }): JSX.Element {
   const deliveries = createDeliveries(() => detail.data);
   /**
    * The deliveries that subscribers have not finished. "Sent" only says that SNS has the
-   * notification. The tone `accent` means that a delivery is under way and has not failed.
+   * notification.
    */
   const unfinished = () =>
     (deliveries()?.data?.items ?? [])
       .map((delivery) => describeDelivery(delivery, retries()))
       .filter(({ tone }) => tone !== "good" && tone !== "idle");
+  /** The timeline shows these, so the tables of the page leave them out. */
+  const shownErrors = () => unfinished().flatMap(({ error }) => error ?? []);
   // An undelivered notification has its own copy, which outlives the inbox row.
   const canSend = () =>
     event()
@@ -91,33 +95,20 @@ function OneEvent(props: { id: string }): JSX.Element {
       <PageHead
         title={props.id}
         heading={<Id whole text={props.id} />}
-        above={
-          <a class="above" href="/events" onClick={goBackToList}>
-            <Icon name="previous" size={14} />
-            {t().frame.places.events}
-          </a>
-        }
+        above={<BackLink href="/events">{t().frame.places.events}</BackLink>}
         beside={
           <Show when={detail.data}>
+            {/* Without an inbox row, it has expired, or `todoke mark-applied` stored only a receipt. */}
             <Show
-              when={event()}
-              // No inbox row: it has expired, or `todoke mark-applied` has stored only a receipt.
-              fallback={
-                <Pill tone="idle">
-                  {t().event[detail.data?.receipt?.marked ? "marked" : "expired"]}
-                </Pill>
-              }
+              when={event() || !detail.data?.receipt?.marked}
+              fallback={<Pill tone="idle">{t().event.marked}</Pill>}
             >
-              <StatePill
-                state={event()?.state}
-                isMissed={
-                  Boolean(deliveries()?.error) || unfinished().some(({ tone }) => tone !== "accent")
-                }
-              />
+              <StatePill state={event()?.state ?? findUnrecordedState(detail.data) ?? "expired"} />
             </Show>
-            <For each={unfinished()}>
-              {({ tone, title }) => <Pill tone={tone === "accent" ? "calm" : "warn"}>{title}</Pill>}
-            </For>
+            <For each={unfinished()}>{({ tone, title }) => <Pill tone={tone}>{title}</Pill>}</For>
+            <Show when={deliveries()?.error}>
+              <Pill tone="unknown">{t().event.subscribersUnknown}</Pill>
+            </Show>
             <span class="quiet small">{formatTtl(event())}</span>
           </Show>
         }
@@ -144,10 +135,10 @@ function OneEvent(props: { id: string }): JSX.Element {
         when={isMissing()}
         fallback={
           <>
-            <Retries events={retries()} />
+            <Retries events={retries()} shownErrors={shownErrors()} />
             <Loaded of={detail}>
               {(eventDetail) => (
-                <Details detail={eventDetail()}>
+                <Details detail={eventDetail()} shownErrors={shownErrors()}>
                   <Timeline
                     detail={eventDetail()}
                     retries={retries()}
@@ -204,13 +195,6 @@ function OneEvent(props: { id: string }): JSX.Element {
   );
 }
 
-/** Goes back in the history if the user came from the list, to keep its filter and position. */
-function goBackToList(event: MouseEvent): void {
-  if (!/^\/events(\?|$)/.test(previousUrl) || event.ctrlKey || event.metaKey) return;
-  event.preventDefault();
-  history.back();
-}
-
 function Missing(props: { id: string }): JSX.Element {
   return (
     <Empty
@@ -231,33 +215,44 @@ function Missing(props: { id: string }): JSX.Element {
   );
 }
 
-function Retries(props: { events: readonly RetryingEvent[] }): JSX.Element {
+function Retries(props: {
+  events: readonly RetryingEvent[];
+  shownErrors?: readonly string[];
+}): JSX.Element {
   return (
     <Show when={props.events.length > 0}>
       <Panel flush title={t().frame.places.retrying}>
-        <RetryingTable events={props.events} />
+        <RetryingTable {...props} />
       </Panel>
     </Show>
   );
 }
 
-function Details(props: { detail: EventDetail; children: JSX.Element }): JSX.Element {
+function explainMissingRow(detail: EventDetail): string {
+  const words = t().event;
+  if (findUnrecordedState(detail)) return words.unrecordedBody;
+  return detail.receipt?.marked ? words.markedBody : words.expiredBody;
+}
+
+function Details(props: {
+  detail: EventDetail;
+  shownErrors: readonly string[];
+  children: JSX.Element;
+}): JSX.Element {
   const event = () => props.detail.event;
   return (
     <div class="columns">
       <div class="stack">
         <Panel title={t().event.timeline}>
           <Show when={!event()}>
-            <p class="quiet">
-              {t().event[props.detail.receipt?.marked ? "markedBody" : "expiredBody"]}
-            </p>
+            <p class="quiet">{explainMissingRow(props.detail)}</p>
           </Show>
           {props.children}
         </Panel>
         <EventChain id={props.detail.event_id} />
         <Show when={props.detail.dead_letters.length > 0}>
           <Panel flush title={t().search.deadLetters}>
-            <DeadLetterTable letters={props.detail.dead_letters} />
+            <DeadLetterTable letters={props.detail.dead_letters} shownErrors={props.shownErrors} />
           </Panel>
         </Show>
         <Show when={event()?.erased_at}>

@@ -9,7 +9,7 @@ import { ExportButton } from "../../components/export.tsx";
 import { Select } from "../../forms/fields.tsx";
 import { eventCsvColumns } from "../../rows/event-row.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";
-import { recountInbox } from "../../rows/state-counts.tsx";
+import { recountInbox } from "../../rows/summary.ts";
 import { buildTabPath } from "../../rows/tabs.ts";
 import { overview, recountTabs } from "../../state/session.ts";
 import { countText, moment, t } from "../../text/text.ts";
@@ -75,7 +75,6 @@ function FilteredEvents(): JSX.Element {
     const countedFilter = filterOfLongList();
     return countedFilter && createEventTotal(countedFilter);
   });
-  // Caches the list's pages between polls. After `forget`, the next poll reads them whole.
   const pageCache = createChangeReader();
   onRefresh(pageCache.forget);
   // A poll does not read finished events again. If these counts change, one of those has become
@@ -98,8 +97,6 @@ function FilteredEvents(): JSX.Element {
     const at = Date.parse(total()?.count()?.read_at ?? "");
     return now() - at > CURRENT_MILLISECONDS && moment(at);
   };
-  // The counts on the tabs and in the summary are polled separately. These two calls have them read
-  // again when this list's total changes.
   recountTabs(() => (isUnsent(filter()) ? firstPage()?.items.length : undefined));
   recountInbox(() => (isNarrowed(filter()) ? undefined : count()?.count));
   const words = () => t().events;

@@ -1,5 +1,4 @@
-// The notes that the pages of events show while the overview has an open problem of lost work: a
-// step ended without an error, but its work was lost or done twice.
+// The notes that the pages of events show while the overview has an open problem of lost work.
 
 import {
   buildAffectedEventsPath,
@@ -21,9 +20,9 @@ export const findLostWorkCauses = (type: string | undefined): Cause[] =>
 
 /** The note above the list of events, when the user came from a problem's card on the overview. */
 export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
-  // A problem's card links to its type, from `recorded_from` to `failed_at`. The first of these is
-  // when its oldest event can have been recorded. `since` and `failed_at` are the times of its first
-  // and its last warning. A filter without an end did not come from a card.
+  // A problem's card links to its type, from `recorded_from` to `failed_at`. `since` and
+  // `failed_at` are the times of its first and its last warning. A filter without an end did not
+  // come from a card.
   const causesOfType = () => (props.filter.to ? findLostWorkCauses(props.filter.event_type) : []);
   /** The problems whose time range is exactly that of the filter, as after a click on their card. */
   const causes = () =>

@@ -171,7 +171,6 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       (part) => parts[part].state() === "paused",
     ),
   });
-  // A gap is something that the search has not covered.
   const gaps = createMemo(() => listSearchGaps(progress()));
   // The summary never says "complete": receipts are in no index, so expired events cannot be
   // counted.

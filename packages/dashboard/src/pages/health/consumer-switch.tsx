@@ -4,7 +4,6 @@ import { Button } from "../../components/button.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { t } from "../../text/text.ts";
 
-/** The button that pauses or resumes the consumer, with its dialog. */
 export function ConsumerSwitch(props: {
   action: "pause" | "resume";
   look?: "main" | "plain";

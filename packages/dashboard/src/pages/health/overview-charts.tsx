@@ -1,29 +1,37 @@
 import type { Metrics } from "@todoke/operations/contract";
 import { createMemo, type JSX, Show } from "solid-js";
-import { Chart, COUNTS, MILLISECONDS } from "../../components/chart.tsx";
+import { Chart, COUNTS, MILLISECONDS, type Series } from "../../components/chart.tsx";
 import { Loaded } from "../../components/loaded.tsx";
+import { formatCountName, stateTones } from "../../components/states.tsx";
 import { Segments } from "../../forms/fields.tsx";
 import { milliseconds, moment, number, t } from "../../text/text.ts";
 import { type createMetrics, PERIOD_MILLISECONDS, RANGES } from "./ranges.ts";
 
-/**
- * The series of the chart of counts: a metric's name and its fill. A number is a shade, and
- * `behind` is drawn behind the stacked series.
- */
+/** Each series has the colour of its state. A dead letter is not recorded, so it stands above. */
 const flowSeries = [
-  ["recorded", "behind"],
-  ["sent_consumer", 1],
-  ["sent_redelivery", 2],
-  ["sent_sweeper", 3],
-  ["sent_operator", 4],
-  ["no_notification", 5],
-  ["dead_lettered", "bad"],
+  { metric: "recorded", state: "recorded", fill: "shaded", place: "behind" },
+  { metric: "sent_consumer", state: "sent", fill: "solid", place: "stacked" },
+  { metric: "sent_redelivery", state: "sent", fill: "shaded", place: "stacked" },
+  { metric: "sent_sweeper", state: "sent", fill: "striped", place: "stacked" },
+  { metric: "sent_operator", state: "sent", fill: "hollow", place: "stacked" },
+  { metric: "no_notification", state: "no_notification", fill: "hollow", place: "stacked" },
+  { metric: "dead_lettered", state: "dead_letter", fill: "solid", place: "above" },
 ] as const;
 
+/** The time to send is the time for which an event is pending. */
 const delaySeries = [
-  ["p95_ms", "behind"],
-  ["p50_ms", 1],
+  { metric: "p95_ms", state: "pending", fill: "shaded", place: "behind" },
+  { metric: "p50_ms", state: "pending", fill: "solid", place: "stacked" },
 ] as const;
+
+type SeriesRow = (typeof flowSeries | typeof delaySeries)[number];
+
+/** A series that is a whole state has the state's name. */
+function formatSeriesName({ metric, state }: SeriesRow): string {
+  return metric === "recorded" || metric === "no_notification" || metric === "dead_lettered"
+    ? formatCountName(state)
+    : t().overview.charts[metric];
+}
 
 /** The overview's two charts, and their time range. */
 export function OverviewCharts(props: ReturnType<typeof createMetrics>): JSX.Element {
@@ -68,14 +76,18 @@ function Charts(props: { metrics: Metrics }): JSX.Element {
     unfinished: points().filter(({ unfinished }) => unfinished).length,
     deploys: props.metrics.deploys.map(({ at }) => Date.parse(at)),
   }));
-  const toSeries = ([name, fill]: (typeof flowSeries | typeof delaySeries)[number]) => ({
-    label: words()[name],
-    values: points().map((point) => point[name]),
-    fill,
+  const toSeries = (row: SeriesRow): Series => ({
+    label: formatSeriesName(row),
+    values: points().map((point) => point[row.metric]),
+    tone: stateTones[row.state],
+    fill: row.fill,
+    place: row.place,
   });
   // The first two series are shown even without events.
   const counts = createMemo(() =>
-    flowSeries.filter(([name], index) => index < 2 || props.metrics.total[name] > 0).map(toSeries),
+    flowSeries
+      .filter(({ metric }, index) => index < 2 || props.metrics.total[metric] > 0)
+      .map(toSeries),
   );
   const times = createMemo(() => delaySeries.map(toSeries));
   return (

@@ -1,14 +1,26 @@
 // The time range of the overview's charts.
+
 import type { Metrics } from "@todoke/operations/contract";
 import { createEffect, createSignal, on } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
+import { HOUR_MILLISECONDS, MINUTE_MILLISECONDS } from "../../text/durations.ts";
 
-export const PERIOD_MILLISECONDS = { minute: 60_000, hour: 3_600_000 } as const;
+export const PERIOD_MILLISECONDS = {
+  minute: MINUTE_MILLISECONDS,
+  hour: HOUR_MILLISECONDS,
+} as const;
 
 export const RANGES = ["five", "quarter", "hour", "day"] as const;
 type Range = (typeof RANGES)[number];
 const MINUTES: Readonly<Record<Range, number>> = { five: 5, quarter: 15, hour: 60, day: 1_440 };
+
+export interface RangeMetrics extends Metrics {
+  /** The range of `points`. */
+  readonly range: Range;
+  /** The range of `total`, which is longer if the points were cut to the data. */
+  readonly totalRange: Range;
+}
 
 const chooseStep = (range: Range) => (range === "day" ? "hour" : "minute");
 
@@ -17,7 +29,7 @@ const chooseStep = (range: Range) => (range === "day" ? "hour" : "minute");
  * epoch milliseconds.
  */
 function computeRangeStart(range: Range, end: number): number {
-  const start = end - MINUTES[range] * 60_000;
+  const start = end - MINUTES[range] * MINUTE_MILLISECONDS;
   return start - (start % PERIOD_MILLISECONDS[chooseStep(range)]);
 }
 
@@ -54,7 +66,7 @@ const [chosen, setRange] = createSignal<Range>();
 export function createMetrics() {
   const metrics = createPolled(
     "metrics",
-    async (signal) => {
+    async (signal): Promise<RangeMetrics> => {
       const range = chosen();
       const requestedRange = range ?? "hour";
       const query = {
@@ -62,7 +74,8 @@ export function createMetrics() {
         step: chooseStep(requestedRange),
       } as const;
       const response = await sendRequest(api.metrics.$get({ query }, withAbortSignal(signal)));
-      return range ? { ...response, range } : fitRangeToData(response);
+      const shown = range ? { ...response, range } : fitRangeToData(response);
+      return { ...shown, totalRange: requestedRange };
     },
     15,
   );

@@ -5,7 +5,7 @@ import { api, sendRequest } from "../../api/client.ts";
 import { boostPolling } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { ProblemNote } from "../../components/loaded.tsx";
-import { StatePill } from "../../components/pill.tsx";
+import { StatePill } from "../../components/states.tsx";
 import { EventLink } from "../../components/values.tsx";
 import { hasRole, me, overview } from "../../state/session.ts";
 import { moment, t } from "../../text/text.ts";

@@ -8,7 +8,8 @@ import { Panel } from "../../components/panel.tsx";
 import { Dialog } from "../../forms/dialog.tsx";
 import { Checkbox, Slider, TextArea, TextField } from "../../forms/fields.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
-import { pollSummary, StateCounts } from "../../rows/state-counts.tsx";
+import { StateCounts } from "../../rows/state-counts.tsx";
+import { pollSummary } from "../../rows/summary.ts";
 import { followOverview, me, overview } from "../../state/session.ts";
 import { showToast } from "../../state/toasts.ts";
 import { duration, milliseconds, number, percent, t } from "../../text/text.ts";
@@ -189,7 +190,6 @@ function splitMessages(text: string): string[] {
   }
 }
 
-/** Sends messages that the user pastes. */
 function CustomMessagesPanel(): JSX.Element {
   const words = () => t().sandbox.own;
   const [text, setText] = createSignal("");

@@ -7,6 +7,7 @@ import { CountedAt } from "../../components/counted-at.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { Empty, Loaded } from "../../components/loaded.tsx";
 import { Panel } from "../../components/panel.tsx";
+import { formatCountName } from "../../components/states.tsx";
 import { Table } from "../../components/table.tsx";
 import { Segments } from "../../forms/fields.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
@@ -25,6 +26,9 @@ const ranks: Readonly<Record<Order, (figures: FiguresOfType) => number>> = {
   failures: ({ dead_letters, retrying, undelivered }) => -(dead_letters + retrying + undelivered),
   silence: ({ last_recorded_at }) => Date.parse(last_recorded_at ?? "") || Number.MAX_VALUE,
 };
+
+/** In the order of the cells of `TypeRow`. */
+const COUNTED_STATES = ["recorded", "duplicate", "dead_letter", "retrying", "undelivered"] as const;
 
 const csvColumns = [
   "event_type",
@@ -142,6 +146,10 @@ function TypeTable(props: { figures: TypeFigures; order: Order }): JSX.Element {
         .map(({ event_type }) => event_type),
     ),
   );
+  const columns = () => {
+    const { event_type, last_recorded_at, ignored } = words().columns;
+    return [event_type, last_recorded_at, ...COUNTED_STATES.map(formatCountName), ignored];
+  };
   const isEstimate = () =>
     props.figures.items.reduce((sum, { recorded }) => sum + recorded, 0) > EXACT_EVENTS;
   return (
@@ -150,7 +158,7 @@ function TypeTable(props: { figures: TypeFigures; order: Order }): JSX.Element {
       title={words().since(moment(props.figures.from))}
       note={isEstimate() && words().estimates}
     >
-      <Table label={t().frame.places.types} columns={Object.values(words().columns)} texts={2}>
+      <Table label={t().frame.places.types} columns={columns()} texts={2}>
         <For each={names()}>
           {(name) => (
             <Show when={byName().get(name)}>

@@ -14,6 +14,11 @@ export interface Card {
   readonly isRest?: boolean;
   /** How many, and since when if the title does not say it. */
   readonly effect: string;
+  /**
+   * The cause, for the line of a folded card without an error. Absent if the advice begins with the
+   * cause, or if the title has it.
+   */
+  readonly why?: string | undefined;
   /** What to do. Backticks mark code. */
   readonly advice: string;
   /** What is left to do when the problem is over. The alert about its end includes this. */

@@ -1,10 +1,4 @@
-// The overview's cards for a consumer that fails, is behind, or does not run. There is one function
-// for each cause.
-//
-// `CardFacts` has the texts (`cards`, `buttons`) and finished phrases: `queued` counts the messages
-// in the queue, `held` describes the FIFO groups that wait, and `waited` is the cause's age.
-// `toRetrying` gives a button to the list of retrying events, and `isListed` says whether that list
-// has the failing events. `outageTitle` says when the last failure was, unless that was just now.
+// The overview's cards for a consumer that fails, is behind, or does not run.
 
 import type { Overview } from "@todoke/operations/contract";
 import type { Format } from "../format.ts";
@@ -139,13 +133,16 @@ function describePause({ consumer }: Overview, { t, moment }: Format): Wording {
   const { cards, buttons } = t().overview;
   const { state = "paused", pause, error } = consumer ?? {};
   const isPaused = state === "paused";
+  const reason = pause && cards.reason(pause.reason);
+  const why = reason ?? (isPaused ? cards.pausedElsewhere : undefined);
   return {
     title:
       isPaused && pause
         ? cards.consumerPaused(pause.by, moment(pause.at))
         : t().consumer.states[state === "running" ? "resuming" : state],
     advice: isPaused ? cards.advice.paused : error ? cards.changeRefused : cards.changing,
-    notes: [pause ? cards.reason(pause.reason) : isPaused && cards.pausedElsewhere],
+    why,
+    notes: [why],
     button: buttons.system,
   };
 }

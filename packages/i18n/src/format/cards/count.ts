@@ -1,8 +1,7 @@
 import type { CardFacts } from "./facts.ts";
 
 /**
- * How much work a cause concerns, with its unit. `its` is the status of the cause's subscriber, and
- * `pending` is the formatted count of pending events.
+ * How much work a cause concerns, with its unit.
  *
  * @returns undefined if that is not known, or if the title has it
  */

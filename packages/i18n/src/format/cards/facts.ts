@@ -27,10 +27,8 @@ export function buildCardFacts(cause: Cause, overview: Overview, format: Format)
   const { cards, buttons } = t().overview;
   const since = cause.since ? moment(cause.since) : "";
   const subscriber = cause.subscriber ?? "";
-  // The overview's entry for the cause's subscriber.
   const its = overview.subscribers?.find(({ name }) => name === subscriber);
   const progress = cause.subscriber ? its?.progress : overview.pipeline.consumer;
-  // A text about the FIFO groups that the cause holds back, or "".
   const held = describeHeldGroups(cause, progress, format);
   return {
     cause,
@@ -40,9 +38,12 @@ export function buildCardFacts(cause: Cause, overview: Overview, format: Format)
     buttons,
     since,
     subscriber,
+    /** The overview's entry for the cause's subscriber. */
     its,
     progress,
+    /** A text about the FIFO groups that the cause holds back, or "". */
     held,
+    /** The cause's age. */
     waited: duration((format.now() - Date.parse(cause.since ?? "")) / 1_000 || 0, 1),
     pending: countText(backlog.pending),
     queued: queue ? cards.queued(number(queue.waiting + queue.in_flight)) : "",
@@ -52,16 +53,18 @@ export function buildCardFacts(cause: Cause, overview: Overview, format: Format)
     sinceNote: since && cards.since(since),
     groupsWait: overview.fifo && !held ? cards.fifo.groupsWait : "",
     earlierAttempt: describeEarlierAttemptOfAny(cause, format),
-    // Messages that crash the consumer, or that it has not received, are in no list. Only its log can name them.
+    /**
+     * Whether the list of retrying events has the cause's events. Messages that crash the consumer,
+     * or that it has not received, are in no list. Only its log can name them.
+     */
     isListed: Boolean(progress?.retrying && (cause.error || cause.reason)),
     toRetrying: (filter?: Parameters<typeof buildRetryingPath>[1]) => ({
       button: buttons.retrying,
       href: buildRetryingPath(cause.subscriber, filter),
     }),
-    // `current` is the title that says that the service `name` fails now.
-    outageTitle: (current: string, name: string) =>
+    outageTitle: (titleWhileFailing: string, name: string) =>
       !cause.failed_at || format.now() - Date.parse(cause.failed_at) < CURRENT_MILLISECONDS
-        ? current
+        ? titleWhileFailing
         : cards.lastFailed(name, moment(cause.failed_at)),
   };
 }

@@ -64,7 +64,7 @@ function describeGroups(
 function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const { t, number, moment, relative } = format;
   const { cards, buttons } = t().overview;
-  const { id, kind, reason, event_type: type, out_of = 0, deployed_at } = group;
+  const { id, kind, reason, event_type: type, out_of: roughTotal = 0, deployed_at } = group;
   const count = number(group.count);
   const isCrash = reason === "ended_process";
   const chooseTitle = () => {
@@ -72,12 +72,10 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
       return cards.undelivered(count, group.subscriber ?? cards.noSubscriber, type ?? "");
     if (isCrash) return cards.crashed(count, type ?? "");
     if (type === undefined) return cards.messagesFailed(count);
-    // `out_of` is about how many events of this type were handled in the group's time.
-    return out_of > group.count
-      ? cards.failedOf(count, number(out_of), type)
+    return roughTotal > group.count
+      ? cards.failedOf(count, number(roughTotal), type)
       : cards.failed(count, type);
   };
-  // `example` is the whole error of one dead letter. Only operators get it.
   const text = group.example ?? group.error;
   const isEmpty = isEmptyError({ ...group, error: text });
   // The card leaves out the error of a crash, because its title already names the crash.
@@ -92,6 +90,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const sendAgainAdvice = group.stored_refusal === "erased" ? "" : cards.advice.undelivered;
   return {
     title: chooseTitle(),
+    why: formatReasonTitle(group, format),
     effect: isCauseStated ? "" : t().overview.state.sentence(formatReasonTitle(group, format)),
     advice:
       kind === "undelivered" && reason !== "handler_removed"
@@ -138,6 +137,7 @@ function describeMissed(group: DeadLetterGroup, format: Format): Partial<Wording
   const { means = "", action = "" } = findReasonTexts(group, format) ?? {};
   const sinceNote = t().missed.foundAt(moment(group.first_at));
   return {
+    why: means,
     effect: `${means} `,
     advice: action,
     error: undefined,

@@ -84,6 +84,7 @@ export const lostWorkCards = {
     return {
       ...next,
       title: formatLostWorkTitle(cause, format),
+      why: words.warning(cause),
       effect: words.warning(cause),
       advice: describeFixedMark(cause, format) + next.advice + lastSeen,
       // An alert has no link to the list. A list up to this moment would lack the later losses, and

@@ -3,7 +3,7 @@ import type { CardFacts } from "./facts.ts";
 
 /**
  * The wording for a card whose failing events have all thrown `RetryAfter`. It replaces the usual
- * wording of a failure. `held` is the sentence about what these events hold back on a FIFO queue.
+ * wording of a failure.
  *
  * @returns undefined if the cause is not such a pause
  */
@@ -15,9 +15,11 @@ export function describeRequestedPause(
   const words = cards.pause;
   // SQS does not say to which groups the waiting messages belong, so the pause can hide a stall.
   const longPauseAdvice = words.long + (overview.fifo ? words.mayHide : "");
+  const why = words.effect(format.moment(cause.paused_until));
   return {
     title: words.title(name),
-    effect: words.effect(format.moment(cause.paused_until)) + held,
+    why,
+    effect: why + held,
     advice: cause.severity === "info" ? words.short : longPauseAdvice,
     error: undefined,
     errorHint: undefined,

@@ -1,6 +1,4 @@
 // The overview's cards for notifications that are not sent, and for the sweeper that retries them.
-// There is one function for each cause. `CardFacts` has the texts (`cards`, `buttons`) and finished
-// phrases, such as the number of `pending` events.
 
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
@@ -78,6 +76,7 @@ export const publishingCards = {
     return {
       ...buildSweeperWording(facts),
       title: cards.sweeperPaused(by, since),
+      why: cards.reason(reason),
       advice: cards.advice.sweeperPaused,
       notes: [cards.reason(reason), until && cards.resumes(relative(until))],
     };

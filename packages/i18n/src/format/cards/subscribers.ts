@@ -1,8 +1,4 @@
 // The overview's cards for a subscriber that fails, is behind, or misses a type.
-//
-// `CardFacts` (facts.ts) has the cause, the texts (`cards`, `buttons`) and ready phrases such as
-// `since`, `held` and `latest`. `its` is the subscriber's entry in the overview. `isListed`: the
-// list of retrying events has the cause's events.
 
 import { describeBehind } from "./behind.ts";
 import type { Wording } from "./card.ts";
@@ -48,21 +44,17 @@ export const subscriberCards = {
     };
   },
 
-  /**
-   * The subscriber asks for the name `wanted`, but the events have the type `types`. So it misses
-   * them. `wanted` is an alias of that type if `reason` is "alias", and otherwise a misspelling.
-   */
   type_missed({ cause, cards, buttons, types, subscriber, its }: CardFacts): Wording {
     const { reason, wanted = "" } = cause;
     const words = cards.typeMissed;
     const isFilteredOut = its?.types?.includes(types) === false;
     const optionsToChange = words.places(isFilteredOut);
+    const why = reason === "alias" ? words.alias(wanted) : words.misspelled(wanted);
     const replay = words.replay(types);
     return {
       title: words.title(subscriber, types),
-      effect:
-        (isFilteredOut ? words.filtered : words.skipped) +
-        (reason === "alias" ? words.alias(wanted) : words.misspelled(wanted)),
+      why,
+      effect: (isFilteredOut ? words.filtered : words.skipped) + why,
       advice:
         (reason === "alias" ? words.add(types, optionsToChange) : words.correct(optionsToChange)) +
         replay,

@@ -23,8 +23,6 @@ export const waitCards = {
     const { reason, count = 0, past_half = 0, deadline } = cause;
     const usualTitle =
       reason === "not_committed" ? cards.notCommitted(types) : cards.notYet(types, subscriber);
-    // With a severity above `info`, `past_half` events have used half of their time to wait. On a
-    // FIFO queue, `held` or `groupsWait` is a sentence about the events behind them.
     return {
       title:
         cause.severity === "info"

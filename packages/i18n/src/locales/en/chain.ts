@@ -3,14 +3,7 @@ import { of } from "./plural.ts";
 export const words = {
   chain: {
     title: "Chain of events",
-    states: {
-      expired: "Expired",
-      superseded: "Superseded",
-      retrying: "Retrying",
-      dead_letter: "Dead letter",
-      discarded: "Discarded",
-      unknown: "Not recorded here",
-    },
+    unknown: "Not recorded here",
     requested: "This event",
     sentBy: (subscriber: string) => `from ${subscriber}`,
     sentTo: (component: string) => `To ${component}`,

@@ -1,13 +1,21 @@
 export const words = {
   common: {
     states: {
+      retrying: "Retrying",
+      dead_letter: "Dead letter",
+      discarded: "Discarded",
+      duplicate: "Duplicate",
+      superseded: "Superseded",
+      recorded: "Recorded",
       pending: "Pending",
       stale: "Overdue",
       parked: "Stopped",
       sent: "Sent",
       no_notification: "No notification",
+      undelivered: "Undelivered",
+      expired: "Expired",
     },
-    notRecorded: "Not recorded",
+    plurals: { dead_letter: "Dead letters", duplicate: "Duplicates" },
     sentBy: {
       consumer: "consumer",
       redelivery: "redelivery",
@@ -134,6 +142,7 @@ export const words = {
       list: "In lists",
       go: "Go to",
       help: "Show these keys",
+      submit: "Submit a dialog",
       next: "Next row",
       previous: "Previous row",
       select: "Select",

@@ -255,6 +255,14 @@ export const words = {
       dead_letter: "No open dead letters",
       undelivered: "No undelivered notifications",
     },
+    noneLeft: {
+      dead_letter: "No dead letters are left in this list",
+      undelivered: "No notifications are left in this list",
+    },
+    noMatch: {
+      dead_letter: "No dead letter matches",
+      undelivered: "No notification matches",
+    },
     totals: {
       dead_letter: (count: string) => of(count, "dead letter"),
       undelivered: (count: string) => of(count, "notification"),
@@ -267,8 +275,8 @@ export const words = {
     oneGroup: "One group",
     list: "List",
     ongoing: "Still happening",
-    quiet: (time: string) => `None for ${time}`,
-    quietSinceDeploy: "None since the deploy",
+    quiet: (time: string) => `No new failures in the last ${time}`,
+    quietSinceDeploy: "No new failures since the deploy",
     redriveNow: (deploy: string) =>
       `No failure since the deploy of ${deploy}. If it has the fix, redrive.`,
     outOf: (count: string, total: string) => `${count} of ${total}`,
@@ -290,6 +298,7 @@ export const words = {
     fields: {
       event_type: "Event type",
       subscriber: "Subscriber",
+      reason: "Reason code",
       message_id: "Message id",
       receive_count: "Receive count",
       version: "Todoke version",
@@ -339,8 +348,9 @@ export const words = {
     sendAnyway: "Send it anyway",
     outOfOrder:
       "This is a FIFO queue. What you send now arrives out of order, after the later events of its message group.",
-    rowsMayBeWritten:
-      "If an event writes to Postgres, its rows may already be committed: always with “Stored notification missing”, and otherwise after a crash or an outage. A discard leaves those rows, and publishes no notification. Look for the event id in todoke_receipts first.",
+    rowsMayBeWritten: "If the app writes to Postgres, rows may already be committed.",
+    rowsMayBeWrittenBody:
+      "This is always so with “Stored notification missing”, and can happen after a crash or an outage. A discard leaves those rows, and publishes no notification. Look for the event id in todoke_receipts first.",
     leavesNoReceipt:
       "A discard leaves no receipt, and does not undo Repeat handler. If you send these events again later, the handler runs.",
     verdicts: {
@@ -351,15 +361,22 @@ export const words = {
     confirm: (phrase: string) => `To confirm, type exactly: ${phrase}`,
     dialogs: {
       "dead_letters.redrive": {
+        verb: "Redrive",
         submit: (count: string) => `Redrive ${count}`,
+        bodyForOne:
+          "The consumer processes it again. No event is applied twice. If the cause is not fixed, it fails again.",
         body: "The consumer processes each dead letter again. No event is applied twice. If the cause is not fixed, they fail again.",
       },
       "dead_letters.discard": {
+        verb: "Discard",
         submit: (count: string) => `Discard ${count}`,
+        bodyForOne: "It will not be processed. You can restore it for 30 days, under Discarded.",
         body: "They will not be processed. You can restore them for 30 days, under Discarded.",
       },
       "dead_letters.restore": {
+        verb: "Restore",
         submit: (count: string) => `Restore ${count}`,
+        bodyForOne: "It becomes open again. Nothing is sent.",
         body: "They become open again. Nothing is sent.",
       },
     },
@@ -373,7 +390,7 @@ export const words = {
     stopReason: "Stopped on the page",
     rate: "At most",
     perSecond: (events: string) => `${events} a second`,
-    takes: (duration: string) => `At least ${duration}.`,
+    takes: (duration: string) => `At this rate, the job takes at least ${duration}.`,
     states: {
       running: "Running",
       watching: "Checking results (up to 2 min)",

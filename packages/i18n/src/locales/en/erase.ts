@@ -35,7 +35,6 @@ export const words = {
       finished: "Finished",
       unfinished: "Not finished",
       queued: "Being redriven: search again later",
-      retrying: "Retrying",
       erased: "Erased",
     },
     storedAgain:

@@ -49,8 +49,6 @@ export const words = {
       deadline: "Deadline",
     },
     reader: "Handled by",
-    failed: "Failed",
-    waiting: "Waiting",
     group: "Message group",
     unread: "Message",
     dueNow: "due now",

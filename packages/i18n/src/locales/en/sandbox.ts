@@ -6,10 +6,10 @@ export const words = {
     notHereBody:
       "Only the local system has a sandbox. Run npm start, or npx todoke start in your app.",
     recovery: {
-      button: "Show a recovery",
-      what: "Make one notification stuck, and watch the sweeper send it.",
+      button: "Simulate a stuck notification",
+      what: "Demo: SNS refuses one notification, and the sweeper republishes it.",
       republishes:
-        "Make the newest event pending again, and watch the sweeper send it. Subscribers without receipts can get a copy.",
+        "Demo: the newest event becomes pending again, and the sweeper republishes it. Subscribers without receipts can get a copy.",
       noTtl: "No TTL",
       steps: {
         refused: {
@@ -21,8 +21,8 @@ export const words = {
           text: "It has no TTL, so DynamoDB cannot delete it before it is sent.",
         },
         swept: {
-          title: "The sweeper sends it",
-          text: "This scheduled function publishes what stayed pending, and only then sets the TTL.",
+          title: "The sweeper republishes it",
+          text: "This scheduled function republishes stale pending events, and only then sets their TTL.",
         },
       },
       moving: "The clock advances until it is due …",

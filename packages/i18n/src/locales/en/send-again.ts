@@ -11,7 +11,7 @@ export const words = {
     all: "All subscribers",
     own: "The subscriber that did not get it",
     fixed: "An undelivered notification goes only to its own subscriber.",
-    pending: "A pending or stopped event can only go to all subscribers.",
+    pending: "An event that is not sent yet can only go to all subscribers.",
     onlyUndelivered: "Only the undelivered notifications",
     kept: (days: string) => `Events expire ${of(days, "day")} after they were sent.`,
     expiredBefore: (at: string) =>

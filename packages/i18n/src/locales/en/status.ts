@@ -48,8 +48,8 @@ export const words = {
     approximate: "Charts are approximate. ",
     delays:
       "On AWS, queue counts can be a minute late, and the age of a queue's oldest message several minutes.",
-    nothingYetBody:
-      "Send a message to the event queue, and it appears here within seconds. Locally, the sandbox can send one.",
+    nothingYetBody: "Send a message to the event queue, and it appears here within seconds.",
+    openSandbox: "Send one in the Sandbox",
     problems: "Problems",
     problemCount: (count: string) => of(count, "problem"),
     age: (time: string) => `for ${time}`,
@@ -62,7 +62,6 @@ export const words = {
     },
     severity: { critical: "Critical", warning: "Warning", info: "Recovers by itself" },
     waiting: "Waiting",
-    retrying: "Retrying",
     buttons: {
       events: "Show the events",
       retrying: "Show the retrying events",
@@ -144,8 +143,9 @@ export const words = {
           "Too many events change the same row. If they only add to it, wrap that write in `mergeable`. Otherwise spread them over more rows.",
         paused:
           "No event is recorded until it is resumed. SQS deletes messages after 14 days at most.",
-        stopped: "SNS has refused them. Fix the cause, then send them again.",
-        undelivered: "They are no longer retried. Fix the subscriber, then send them again.",
+        stopped:
+          "Publishing failed too often, or SNS refused the notification. Fix the cause, then use Send again.",
+        undelivered: "Retries have ended. Fix the subscriber, then use Send again.",
         subscriber: "Check its log. The notifications are retried.",
         stalled:
           "The function probably crashes or times out. Read its log. If that is empty, run `todoke check`.",
@@ -156,7 +156,7 @@ export const words = {
           "The same messages are retried again and again. The list of retrying events says why.",
         publishing: "The sweeper does not keep up. Check its last runs.",
         slow: "The function is probably busy. If this lasts, check its log.",
-        catchingUp: "The sweeper publishes them.",
+        catchingUp: "The sweeper is working through the backlog.",
         sweeper: "Check that its schedule is enabled.",
         sweeperFailing: "Read the error of its last run.",
         sweeperPaused: "Resume it when the pause is no longer needed.",
@@ -291,7 +291,7 @@ export const words = {
       behind: (name: string, time: string) => `${name} is behind by ${time}`,
       nothingFinished: (since: string) => `Nothing was finished since ${since}. `,
       oldestFrom: (at: string) => `The oldest is from ${at}. `,
-      notRetried: (count: string) => `Pending events (${count}) are not retried. `,
+      notRetried: (count: string) => `Unsent events (${count}) are not retried. `,
       failed: (count: string, type: string) => `${of(count, `${type} event`)} failed`,
       failedOf: (count: string, total: string, type: string) =>
         `${count} of ${total} ${type} events failed`,
@@ -304,9 +304,10 @@ export const words = {
       subscriberWaiting: (count: string) =>
         `${of(count, "notification waits", "notifications wait")} in its queue. `,
       notSent: (since: string) => `Some notifications have been pending since ${since}`,
-      sentAfterwards: " The sweeper publishes them afterwards.",
-      sentLater: "The sweeper publishes them when SNS accepts them.",
-      sentAfterResume: "They are published when SNS accepts them and the sweeper is resumed.",
+      sentAfterwards: " The sweeper catches up afterwards.",
+      sentLater: "The sweeper catches up when SNS accepts notifications.",
+      sentAfterResume:
+        "Publishing continues when SNS accepts notifications and the sweeper is resumed.",
       recovered: "Events can be recorded again",
       devStopped: "sst dev is not running",
       loadOf: (type: string) => `load() of ${type}`,
@@ -348,8 +349,8 @@ export const words = {
       },
       otherCauses: "These are in addition to the groups above.",
       notReadYet: {
-        dead_letter: "They are listed after the sweeper's next run.",
-        undelivered: "Their subscriber and reason appear after the sweeper's next run.",
+        dead_letter: "The details appear after the sweeper's next run.",
+        undelivered: "The subscriber and the reason appear after the sweeper's next run.",
       },
       undelivered: (count: string, subscriber: string, type: string) =>
         `${subscriber} has not handled ${of(count, type ? `${type} notification` : "notification")}`,
@@ -367,13 +368,10 @@ export const words = {
       ranges: { five: "5 minutes", quarter: "15 minutes", hour: "1 hour", day: "24 hours" },
       flow: "Recorded and sent",
       per: { minute: "per minute", hour: "per hour" },
-      recorded: "Recorded",
       sent_consumer: "Sent by consumer",
       sent_redelivery: "Sent by redelivery",
       sent_sweeper: "Sent by sweeper",
       sent_operator: "Sent by operator",
-      no_notification: "No notification",
-      dead_lettered: "Dead letters",
       delay: "Time to send",
       delayIs: "from recorded to sent",
       p50_ms: "Median",

@@ -53,11 +53,7 @@ export const words = {
   subscribers: {
     title: "Subscribers",
     none: "The topic has no subscribers.",
-    states: {
-      undelivered: "Undelivered",
-      unconfirmed: "Not confirmed",
-      unmonitored: "Not monitored",
-    },
+    unconfirmed: "Not confirmed",
     since: "Stalled since",
     arriving: "New",
     finished: "Done",

@@ -4,17 +4,7 @@ export const words = {
     ranges: { hour: "1 hour", day: "24 hours", week: "7 days" },
     order: "Sort by",
     orders: { name: "Name", failures: "Most failures", silence: "Longest quiet" },
-    /** In the order of the table. */
-    columns: {
-      event_type: "Type",
-      last_recorded_at: "Last recorded",
-      recorded: "Recorded",
-      duplicates: "Duplicates",
-      dead_letters: "Dead letters",
-      retrying: "Retrying",
-      undelivered: "Undelivered",
-      ignored: "Ignored",
-    },
+    columns: { event_type: "Type", last_recorded_at: "Last recorded", ignored: "Ignored" },
     notStored: "Ignored, not stored",
     byWildcard: (count: string) => `${count} by wildcard`,
     overLimit: (count: string) =>

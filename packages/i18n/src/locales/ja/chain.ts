@@ -3,14 +3,7 @@ import type * as english from "../en/chain.ts";
 export const words: typeof english.words = {
   chain: {
     title: "イベントの流れ",
-    states: {
-      expired: "期限切れ",
-      superseded: "新しいイベントを優先",
-      retrying: "再試行中",
-      dead_letter: "デッドレター",
-      discarded: "破棄済み",
-      unknown: "記録なし",
-    },
+    unknown: "記録なし",
     requested: "このイベント",
     sentBy: (subscriber) => `${subscriber} が送信`,
     sentTo: (component) => `${component} 宛て`,

@@ -228,6 +228,14 @@ export const words: typeof english = {
       dead_letter: "未解決のデッドレターはありません",
       undelivered: "未処理の通知はありません",
     },
+    noneLeft: {
+      dead_letter: "この一覧に残っているデッドレターはありません",
+      undelivered: "この一覧に残っている通知はありません",
+    },
+    noMatch: {
+      dead_letter: "条件に合うデッドレターはありません",
+      undelivered: "条件に合う通知はありません",
+    },
     totals: {
       dead_letter: (count) => `${count} 件`,
       undelivered: (count) => `${count} 件`,
@@ -240,8 +248,8 @@ export const words: typeof english = {
     oneGroup: "選択したグループ",
     list: "一覧",
     ongoing: "発生中",
-    quiet: (time) => `直近 ${time}は発生なし`,
-    quietSinceDeploy: "デプロイ後は発生なし",
+    quiet: (time) => `直近 ${time}は新たな失敗なし`,
+    quietSinceDeploy: "デプロイ後は新たな失敗なし",
     redriveNow: (deploy) =>
       `${deploy} のデプロイ以降、失敗していません。修正済みであれば再処理してください。`,
     outOf: (count, total) => `${total} 件中 ${count} 件`,
@@ -262,6 +270,7 @@ export const words: typeof english = {
     fields: {
       event_type: "イベント種別",
       subscriber: "サブスクライバー",
+      reason: "原因コード",
       message_id: "メッセージ ID",
       receive_count: "受信回数",
       version: "Todoke のバージョン",
@@ -312,8 +321,9 @@ export const words: typeof english = {
     sendAnyway: "それでも送信する",
     outOfOrder:
       "FIFO キューです。今送信すると、同じメッセージグループの後続イベントより後に届き、順序が入れ替わります。",
-    rowsMayBeWritten:
-      "Postgres に書き込むイベントは、業務データがコミット済みの場合があります。「保存した通知がない」は必ずコミット済みで、ほかの原因でもクラッシュや障害の後には起こり得ます。破棄してもそのデータは残り、通知は送信されません。先に todoke_receipts でイベント ID を確認してください。",
+    rowsMayBeWritten: "Postgres に書き込むアプリでは、業務データがコミット済みの場合があります。",
+    rowsMayBeWrittenBody:
+      "「保存した通知がない」は必ずコミット済みで、ほかの原因でもクラッシュや障害の後には起こり得ます。破棄してもそのデータは残り、通知は送信されません。先に todoke_receipts でイベント ID を確認してください。",
     leavesNoReceipt:
       "破棄してもレシートは作られず、強制再実行も取り消されません。後でこのイベントを再送すると、ハンドラーが実行されます。",
     verdicts: {
@@ -324,15 +334,22 @@ export const words: typeof english = {
     confirm: (phrase) => `確認のため、次のとおり入力してください：${phrase}`,
     dialogs: {
       "dead_letters.redrive": {
+        verb: "再処理",
         submit: (count) => `${count} 件を再処理`,
+        bodyForOne:
+          "コンシューマーがもう一度処理します。同じイベントが二重に反映されることはありません。原因が残っていれば再び失敗します。",
         body: "コンシューマーがもう一度処理します。同じイベントが二重に反映されることはありません。原因が残っていれば再び失敗します。",
       },
       "dead_letters.discard": {
+        verb: "破棄",
         submit: (count) => `${count} 件を破棄`,
+        bodyForOne: "破棄すると処理されません。30 日間は「破棄済み」から復元できます。",
         body: "破棄したものは処理されません。30 日間は「破棄済み」から復元できます。",
       },
       "dead_letters.restore": {
+        verb: "復元",
         submit: (count) => `${count} 件を復元`,
+        bodyForOne: "未解決の状態に戻します。送信はしません。",
         body: "未解決の状態に戻します。送信はしません。",
       },
     },
@@ -346,7 +363,7 @@ export const words: typeof english = {
     stopReason: "画面から停止",
     rate: "速度の上限",
     perSecond: (events) => `毎秒 ${events} 件`,
-    takes: (duration) => `${duration}以上かかります。`,
+    takes: (duration) => `この速度では、完了まで ${duration}以上かかります。`,
     states: {
       running: "実行中",
       watching: "結果を確認中（最長 2 分）",
@@ -359,7 +376,7 @@ export const words: typeof english = {
     redriven: progress("再処理"),
     outcome: {
       sent: "送信済み",
-      still_pending: "未送信のまま",
+      still_pending: "送信待ちのまま",
       already_sent: "送信済みのため対象外",
       not_found: "見つからない",
       nothing_to_publish: "通知なしのため対象外",

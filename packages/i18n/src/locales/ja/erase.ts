@@ -35,7 +35,6 @@ export const words: typeof english.words = {
       finished: "完了",
       unfinished: "未完了",
       queued: "再処理中（後で再検索してください）",
-      retrying: "再試行中",
       erased: "消去済み",
     },
     storedAgain:

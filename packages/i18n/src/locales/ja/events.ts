@@ -12,7 +12,6 @@ export const words: typeof english = {
     about: "約",
     notRecorded: "未記録",
     atSubscribers: "サブスクライバー側",
-    tabs: { recorded: "記録済み", undelivered: "未処理" },
     overlap: "記録済みを含む場合あり",
     redriven: (count) => `うち ${count} 件はデッドレターの再処理`,
   },
@@ -55,6 +54,7 @@ export const words: typeof english = {
     },
     fresh: (events) => `新着 ${events} 件を表示`,
     gone: (events) => `${events} 件の状態が変わりました。最新の一覧を表示`,
+    listAt: (at) => `${at} 時点の一覧`,
     oldList: (at) => `${at} 時点の一覧です。最新にする`,
     lacksRows: "新しい行があります。一覧の上のボタンで表示できます。",
     expiryNote:
@@ -69,7 +69,7 @@ export const words: typeof english = {
     empty: {
       nothingYet: "まだイベントがありません",
       noMatch: "該当するイベントがありません",
-      pending: "未送信のイベントはありません",
+      pending: "送信待ちのイベントはありません",
       stale: "送信遅れのイベントはありません",
       parked: "送信停止のイベントはありません",
       sent: "送信済みのイベントはありません",
@@ -129,9 +129,9 @@ export const words: typeof english = {
   },
   event: {
     timeline: "タイムライン",
-    expired: "期限切れ",
     expiredBody:
       "有効期限が過ぎたため、このイベントの詳細（インボックスの行）は削除されました。業務データには影響ありません。",
+    unrecordedBody: "このイベントは記録されていません。デッドレターは下の一覧にあります。",
     marked: "適用済みとして登録",
     markedBody:
       "この ID は、別のプログラムが適用したイベントとして登録されています。Todoke は業務データの書き込みも通知の送信もしていません。届いても重複としてスキップされます。",
@@ -141,24 +141,22 @@ export const words: typeof english = {
     searchIt: "この ID で全体を検索",
     restart: "再試行を再開…",
     steps: {
-      received: "SQS から受信",
+      received: "SQS に到着",
       receives: (times) => `配信 ${times} 回目`,
-      recorded: "記録",
       sent: (by) => (by ? `${by}が送信` : "送信"),
       attempts: (attempts) => `試行 ${attempts} 回`,
       final:
         "イベント定義が通知を作らなかったため、これで完了です。サブスクライバーには届きません。",
-      stopped: "送信停止",
       due: "スイーパーが再試行予定",
       wasDue: "送信遅れ（再試行の予定時刻を超過）",
       expires: "有効期限",
-      expired: "期限切れ",
+      waited: (time) => `待ち時間 ${time}`,
+      waiting: (time) => `待機中 ${time}`,
       ofMany: "ジョブで実行",
     },
     delivery: {
       handled: (name) => `${name} が処理済み`,
       handling: (name) => `${name} が処理中`,
-      failed: (name) => `${name} で処理に失敗`,
       undelivered: (name) => `${name} で未処理`,
       not_seen: (name) => `${name} に処理の記録なし`,
       untracked: (name) => `${name}：失敗の報告なし`,
@@ -183,6 +181,7 @@ export const words: typeof english = {
     skipping: (names, why) => `この種別は ${names} の処理対象外です（${why}）。`,
     skipReasons: { no_handler: "ハンドラーなし", not_in_types: "types に含まれていない" },
     openUndelivered: "未処理の通知を開く",
+    subscribersUnknown: "サブスクライバーの状態は不明",
     noSubscribers: "トピックにサブスクライバーがありません",
     loadRow: "この行を読み込む",
     published: "送信した内容",

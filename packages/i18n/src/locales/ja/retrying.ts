@@ -46,8 +46,6 @@ export const words: typeof english.words = {
       deadline: "期限",
     },
     reader: "処理する関数",
-    failed: "失敗",
-    waiting: "待機中",
     group: "メッセージグループ",
     unread: "メッセージ",
     dueNow: "配信待ち",

@@ -34,7 +34,7 @@ export const words: typeof english.words = {
       handler_gone: "前回の実行時はこの種別のハンドラーなし",
       receipts_unknown:
         "関数に複数のサブスクライバーがある、別のインボックスを使っている、または未実行のため、レシートを確認できません",
-      pending: "未送信",
+      pending: "送信待ち",
     },
     queued: "強制再実行を受付",
     instead:

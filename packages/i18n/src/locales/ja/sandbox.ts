@@ -6,10 +6,10 @@ export const words: typeof english = {
     notHereBody:
       "障害の発生や時計の操作は、ローカルのシステム（npm start、または npx todoke start）でのみ行えます。",
     recovery: {
-      button: "復旧を見る",
-      what: "通知を 1 件未送信にして、スイーパーの動作を試せます。",
+      button: "通知の滞留をシミュレート",
+      what: "デモ：SNS が通知を 1 件拒否し、スイーパーが再送します。",
       republishes:
-        "最新のイベントの再送を SNS が拒否し、スイーパーが送信します。レシートのないサブスクライバーには重複して届くことがあります。",
+        "デモ：最新のイベントの再送を SNS が拒否し、スイーパーが送信します。レシートのないサブスクライバーには重複して届くことがあります。",
       noTtl: "TTL なし",
       steps: {
         refused: {
@@ -17,12 +17,12 @@ export const words: typeof english = {
           text: "イベントと業務データは記録されますが、通知は送信されません。",
         },
         pending: {
-          title: "行は未送信のまま残る",
+          title: "行は送信待ちのまま残る",
           text: "TTL がないため、送信前に DynamoDB が行を削除することはありません。",
         },
         swept: {
-          title: "スイーパーが送信する",
-          text: "定期実行されるこの関数が未送信の通知を送信し、その後で TTL を設定します。",
+          title: "スイーパーが再送する",
+          text: "定期実行されるこの関数が送信待ちのまま残った通知を再送し、その後で TTL を設定します。",
         },
       },
       moving: "再試行の時刻まで時計を進めています…",
@@ -66,7 +66,7 @@ export const words: typeof english = {
       title: "障害",
       clearAll: "すべて復旧",
       sns_refuses: "SNS がすべて拒否",
-      sns_refusesHint: "記録されたイベントは、復旧するまで未送信のままです。",
+      sns_refusesHint: "記録されたイベントは、復旧するまで送信待ちのままです。",
       dynamodb_refuses: "DynamoDB がトランザクションを拒否",
       dynamodb_refusesHint: "何も記録されず、SQS がメッセージを再配信します。",
       crash_share: "記録直後のクラッシュ",

@@ -13,7 +13,7 @@ export const words: typeof english.words = {
     all: "すべてのサブスクライバー",
     own: "受け取れなかったサブスクライバー",
     fixed: "未処理の通知は、受け取れなかったサブスクライバーにだけ再送します。",
-    pending: "未送信や送信停止のイベントは、宛先を指定できません。",
+    pending: "未送信のイベントは、宛先を指定できません。",
     onlyUndelivered: "未処理の通知だけ",
     kept: (days) => `イベントは送信から ${days} 日で期限切れになります。`,
     expiredBefore: (at) =>
@@ -63,7 +63,7 @@ export const words: typeof english.words = {
     },
     done: "送信しました。SNS が受け付けました。",
     stillPending: (error) =>
-      `送信できませんでした。未送信のまま、スイーパーが引き継ぎます。${error}`,
+      `送信できませんでした。送信待ちのまま、スイーパーが引き継ぎます。${error}`,
     to: (subscriber) => `宛先：${subscriber}`,
     skipped: "スキップ",
   },

@@ -43,8 +43,8 @@ export const words: typeof english = {
     approximate: "グラフは概算です。",
     delays:
       "AWS では、キューの件数は 1 分ほど、最も古いメッセージの経過時間は数分遅れて反映されることがあります。",
-    nothingYetBody:
-      "イベントキューにメッセージを送ると、数秒以内にここに表示されます。ローカルではサンドボックスから送れます。",
+    nothingYetBody: "イベントキューにメッセージを送ると、数秒以内にここに表示されます。",
+    openSandbox: "サンドボックスから送る",
     problems: "発生中の問題",
     problemCount: (count) => `問題 ${count} 件`,
     age: (time) => `${time}前から`,
@@ -57,7 +57,6 @@ export const words: typeof english = {
     },
     severity: { critical: "重大", warning: "注意", info: "自動復旧" },
     waiting: "待機中",
-    retrying: "再試行中",
     buttons: {
       events: "イベントを表示",
       retrying: "再試行中のイベントを表示",
@@ -143,7 +142,8 @@ export const words: typeof english = {
         hotRow:
           "同じ行に更新が集中しています。加算だけであれば、その書き込みを `mergeable` で囲んでください。それ以外の場合は、更新先の行を分散してください。",
         paused: "再開するまでイベントは記録されません。SQS の保持期間は最長 14 日です。",
-        stopped: "SNS に拒否されたため、再試行を止めました。原因を修正してから再送してください。",
+        stopped:
+          "送信の失敗が続いたか、SNS が通知を拒否したため、再試行を止めました。原因を修正してから再送してください。",
         undelivered: "自動では再送されません。サブスクライバーの復旧後に再送してください。",
         subscriber: "サブスクライバーのログを確認してください。通知は再試行されます。",
         stalled:
@@ -354,13 +354,10 @@ export const words: typeof english = {
       ranges: { five: "5 分", quarter: "15 分", hour: "1 時間", day: "24 時間" },
       flow: "記録と送信",
       per: { minute: "1 分あたり", hour: "1 時間あたり" },
-      recorded: "記録",
       sent_consumer: "コンシューマーが送信",
       sent_redelivery: "再配信で送信",
       sent_sweeper: "スイーパーが送信",
       sent_operator: "オペレーターが送信",
-      no_notification: "通知なし",
-      dead_lettered: "デッドレター",
       delay: "送信までの時間",
       delayIs: "記録から送信まで",
       p50_ms: "中央値",

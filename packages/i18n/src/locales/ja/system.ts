@@ -52,11 +52,7 @@ export const words: typeof english = {
   subscribers: {
     title: "サブスクライバー",
     none: "このトピックにはサブスクライバーがありません。",
-    states: {
-      undelivered: "未処理",
-      unconfirmed: "承認待ち",
-      unmonitored: "監視対象外",
-    },
+    unconfirmed: "承認待ち",
     since: "停止した時刻",
     arriving: "到着",
     finished: "完了",

@@ -6,16 +6,7 @@ export const words: typeof english.words = {
     ranges: { hour: "1 時間", day: "24 時間", week: "7 日間" },
     order: "並び順",
     orders: { name: "名前", failures: "失敗が多い順", silence: "記録が古い順" },
-    columns: {
-      event_type: "種別",
-      last_recorded_at: "最終記録",
-      recorded: "記録",
-      duplicates: "重複",
-      dead_letters: "デッドレター",
-      retrying: "再試行中",
-      undelivered: "未処理",
-      ignored: "無視",
-    },
+    columns: { event_type: "種別", last_recorded_at: "最終記録", ignored: "無視" },
     notStored: "無視（保存なし）",
     byWildcard: (count) => `うちワイルドカード ${count}`,
     overLimit: (count) =>
