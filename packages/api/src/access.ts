@@ -8,7 +8,6 @@ import { createRemoteJWKSet, errors, type JWTPayload, jwtVerify } from "jose";
 import { z } from "zod";
 import type { Access } from "./context.ts";
 
-/** A deployment's authentication settings. */
 export interface AccessSettings {
   readonly mode: string;
   readonly stage: string;

@@ -19,7 +19,6 @@ export interface ApiContext extends HealthContext {
   readonly log: (line: LogLine) => void;
 }
 
-/** Authenticates requests. */
 export interface Access {
   readonly mode: c.Me["authentication"];
   /** @throws ApiProblem if the caller is refused, or the issuer's keys are unavailable */

@@ -94,7 +94,6 @@ const buildWriteRequest = <Schema extends z.ZodType>(schema: Schema) => ({
   body: { required: true as const, content: { "application/json": { schema } } },
 });
 
-/** The caller and the reason of a manual action. */
 export const getRequestActor = (
   http: Context<Env>,
   { reason }: { readonly reason: string },

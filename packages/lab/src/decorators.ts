@@ -11,8 +11,8 @@ import type { PreparedEvent } from "@todoke/core/recording/prepared-event";
 import type { Recorder } from "@todoke/core/recording/record";
 import type { Decorators, System } from "./wiring.ts";
 
-// Building blocks for decorators, which wrap a part of Todoke to change its behaviour. The planted
-// bugs use them, and so does the explorer's model of a process of version 0.1.
+// Building blocks for decorators. The planted bugs use them, and so does the explorer's model of a
+// process of version 0.1.
 
 /** Handles one call to AWS. It can change the input or the response, or not call `send` at all. */
 type Interceptor<Input> = (

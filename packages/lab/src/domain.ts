@@ -158,8 +158,8 @@ export const events = [
     write: ({ counter }) => [buildIncrement(counter, 1)],
   }),
   // A ticket takes the counter's next number, and copies the name of the row that it needs. After
-  // the last number it writes and publishes nothing. Only the guards (the conditions on the rows
-  // that `get` has read) keep two events from getting the same number.
+  // the last number it writes and publishes nothing. Only the guards keep two events from getting
+  // the same number.
   defineEvent({
     ...buildIdentityOptions("ticket.drawn"),
     async load({ counter, last, needs }, { get }) {
@@ -182,10 +182,7 @@ export const events = [
   }),
 ];
 
-/**
- * Derives a stamp's key from a text, so that it is the same each time a history is played. The
- * stamp names the row that `send` with `tx` inserts in the producer's transaction.
- */
+/** Derives a stamp's key from a text, so that it is the same each time a history is played. */
 export const deriveStampKey = (text: string): string =>
   sha256Hex(text).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, "$1-$2-$3-$4-$5");
 

@@ -266,7 +266,6 @@ function createProducer(services: Services, fifo: boolean, random: Random) {
       const unpublished = sent.filter((event) => !firstPublishPositions.has(idOf(event)));
       const wrongTotals = [...totals].filter(([id, total]) => things.get(id) !== total);
       const validRefused = deadLetters.length - notJson;
-      // Each entry is a guarantee, the number of its violations, and what they are.
       return toViolations([
         ["isolation", messagesLeft, "messages are still in the queue"],
         [

@@ -8,7 +8,6 @@ import type { Gate } from "./gate.ts";
 export interface Attempt {
   /** The open connections of the app's client. All its attempts share this set. */
   readonly sockets: Set<Socket>;
-  /** Checks and tracks each query that the app's function sends through `tx`. */
   readonly gate: Gate;
   readonly warn: Warn;
   /**
@@ -19,6 +18,10 @@ export interface Attempt {
   isBlocked?: true;
   /** The `pg` pool of the attempt's connection, if that pool has passed through `guardPool`. */
   pool?: object;
+  /**
+   * "write" lasts from the start of the app's function to the end of `work`. connect.ts sets
+   * "ended", which a timeout can do in any phase.
+   */
   phase: "begin" | "write" | "commit" | "ended";
   /** Set only with such a pool: `guardPool` lets Todoke watch the connection. */
   connection?: ObservedConnection;
@@ -40,8 +43,4 @@ interface Caller {
   readonly inApp: boolean;
 }
 
-/**
- * `runAs` runs code, and all work that it starts, as a caller. A pool or a socket then asks
- * `currentCaller` which transaction uses it.
- */
 export const { runAs, currentCaller } = trackSqlCallers<Caller>();

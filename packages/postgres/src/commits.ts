@@ -1,6 +1,4 @@
-// Asks Postgres whether the transactions that called `send` with `tx` have committed. Such a
-// message carries a stamp: the key of a row that its transaction inserted into `todoke_receipts`.
-// Such rows have `SENT` as their `component`.
+// Asks Postgres whether the transactions that called `send` with `tx` have committed.
 //
 // One query finds the rows that are committed (`findCommitted`). For the stamps that this leaves
 // undecided, `waitForEnd` tells an open transaction from one that was rolled back.
@@ -93,7 +91,6 @@ export function classifyStamp(
   stampRows: StampRows,
 ): TransactionState | undefined {
   if (stampRows.keys.has(key)) return "committed";
-  // `origin` says into which table the row was inserted, and when. Stamps of version 0.4 have none.
   if (origin === undefined) return undefined;
   if (origin.table !== stampRows.table) return "other_table";
   const ageSeconds = (stampRows.now - Date.parse(origin.at)) / 1_000;

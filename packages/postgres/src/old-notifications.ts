@@ -42,7 +42,6 @@ export function createCleaner(options: SqlOptions): Cleaner {
     dueAt.set(database, performance.now() + INTERVAL_MILLISECONDS);
     const request = {
       component: options.component,
-      // These transactions belong to no event, so they insert no receipt.
       receipt: undefined,
       milliseconds: RUN_MILLISECONDS,
     };

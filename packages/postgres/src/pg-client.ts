@@ -5,10 +5,7 @@ interface Queryable {
   query(...args: unknown[]): Promise<unknown>;
 }
 
-/**
- * A copy of a client of `pg`, or of a transaction of PGlite, whose queries pass the gate, which
- * checks each query of the app's function (see gate.ts).
- */
+/** A copy of a client of `pg`, or of a transaction of PGlite, whose queries pass the gate. */
 export function gateClient<Client extends object>(client: Client, gate: Gate): Client {
   const query = (...args: unknown[]): unknown => {
     const config = asObject(args[0]);

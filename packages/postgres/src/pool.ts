@@ -35,9 +35,8 @@ export function guardPool<AppPool extends Pool>(pool: AppPool): AppPool {
   const connect: Pool["connect"] = pool.connect.bind(pool);
   return Object.assign(pool, {
     connect(callback?: Parameters<Pool["connect"]>[0]) {
-      // `attempt` is the Todoke transaction in which the caller runs, if any. `inApp` is true in
-      // the app's function. If that asks this pool for another connection, it has used `db` instead
-      // of `tx`.
+      // If the app's function asks this pool for another connection, it has used `db` instead of
+      // `tx`.
       const { attempt, inApp } = currentCaller() ?? {};
       if (inApp && attempt?.phase === "write" && attempt.connection && attempt.pool === pool) {
         // Warn as well as throw, because the app's function may catch the error.

@@ -21,8 +21,7 @@ export function stopAfterDisconnect<Tx, Result>(
       // A socket reports its error first, and closes in a later turn of the event loop.
       await nextTurn();
       await nextTurn();
-      // `hasReturned`: postgres.js's begin() has ended while the body still ran, so the connection
-      // is lost.
+      // If postgres.js's begin() has ended while the body still ran, the connection is lost.
       if (attempt?.hasReturned) await new Promise(() => undefined);
       throw error;
     });
@@ -47,8 +46,7 @@ const callWith = (target: unknown, args: readonly unknown[]): unknown =>
 const isQuery = (value: unknown): value is Query => value instanceof Promise && "handler" in value;
 
 /**
- * A copy of a transaction's `sql` whose queries pass the gate, which checks each query of the app's
- * function (see gate.ts).
+ * A copy of a transaction's `sql` whose queries pass the gate.
  *
  * @param isLazy a query is sent only when it is awaited, so the gate is told of each write that is
  * built, and can notice one that is never sent. False below Drizzle, which builds a query only to
@@ -65,7 +63,7 @@ export function gateSql<Sql extends object>(sql: Sql, gate: Gate, { isLazy = tru
     intercept(gated, name, (build, args) => gateIfQuery(build(...args)));
   // sql.file() takes the path first.
   intercept(gated, "file", (build, args) => gateIfQuery(build(...args), args[0] as string));
-  // These send at once. `gate.send` checks the call, starts it, and waits for its response.
+  // These send at once.
   for (const name of ["notify", "rollback"])
     intercept(gated, name, (call, args) => gate.send(name, [], async () => call(...args)));
   // sql.prepare() would end the transaction. `gate.admit` throws for this statement.

@@ -1,6 +1,5 @@
-// The SQL of `send` with `tx`. It inserts a stamp: a row of `todoke_receipts` from which the
-// consumer learns whether the sender's transaction has committed. This file imports no client: it
-// tells them apart by their methods.
+// The SQL of `send` with `tx`, which inserts a stamp (see stamps.ts). This file imports no client:
+// it tells them apart by their methods.
 
 import { asObject } from "@todoke/core/base/object";
 import type { StampOrigin } from "@todoke/core/messages/stamp";
@@ -20,8 +19,7 @@ import {
 } from "./stamps.ts";
 
 /**
- * Wraps the app's `tx`. `insertStamp` inserts the stamp in that transaction. `abort` makes the
- * transaction fail after an error of `send`, so that it can only roll back.
+ * Wraps the app's `tx`.
  *
  * `tx` can outlive its transaction. In a `Promise.all`, one item throws, the client rolls back, and
  * the other items go on. Their statements then commit alone, or run in the transaction of the next

@@ -56,8 +56,7 @@ exception when undefined_table or invalid_schema_name or object_in_use or insuff
 end $$`;
 
 /**
- * Makes what the function has changed for the session end with the transaction. The gate has
- * collected the names of the settings that it has set, and of its temporary tables.
+ * Makes what the function has changed for the session end with the transaction.
  *
  * @param original the values from before the function
  * @returns whether it had changed something. A setting that it has set to its old value does not

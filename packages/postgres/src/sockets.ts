@@ -17,8 +17,6 @@ const otherSockets = new Set<Socket>();
 
 onNewSocket((socket) => {
   const caller = currentCaller();
-  // `attempt` is one try of a transaction. With `inApp`, the app's function inside it has opened
-  // the socket, and not the client that begins the transaction.
   addSocket(caller && !caller.inApp ? caller.attempt.sockets : otherSockets, socket);
 });
 

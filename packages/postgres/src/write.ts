@@ -61,7 +61,6 @@ export function createSqlWrite<Result>(
     writeRows,
     isolationLevel,
     warnings: options && findUnknownOptions({ name: "transaction", callee }, options, OPTIONS),
-    // The same transaction, which rolls back with this error after its function has succeeded.
     endingWith: (error) => ({
       ...write,
       async writeRows(tx: never) {

@@ -1,7 +1,5 @@
 // For `npm run prove`: judges chains of follow-ups, the events that a subscriber sends. Steady
-// traffic must not be stopped as a loop, and a real loop must end in a dead letter. In a verdict,
-// `violations` fail the proof, `untried` says what did not happen although the test needs it, and
-// `held` is the text of a success.
+// traffic must not be stopped as a loop, and a real loop must end in a dead letter.
 
 import { types } from "./app/payload.ts";
 import { CONVINCING_COUNT, computeInheritedCount } from "./inherited-count.ts";
@@ -9,7 +7,6 @@ import { LONGEST_CHAIN, type Loop, ORDERS_PER_SECOND, type Shipment } from "./pl
 import { findPlannedDeadLetter, type Snapshot, timesHandled, timesWritten } from "./snapshot.ts";
 import { decideVerdict, formatFinding, type Verdict } from "./verdict.ts";
 
-/** @param traffic orders, each with the `label` event that a subscriber sends as its follow-up */
 export function judgeSteadyFollowUps(end: Snapshot, traffic: readonly Shipment[]): Verdict {
   const events = traffic.flatMap(({ order, label }) => [order, label]);
   const refused = events.filter(({ id }) =>
@@ -22,8 +19,6 @@ export function judgeSteadyFollowUps(end: Snapshot, traffic: readonly Shipment[]
   const doubled = events.filter(
     (event) => timesWritten(end, event) > 1 || timesHandled(end, event) > 1,
   );
-  // Lambda counts the invocations of a chain. The traffic proves something only if that count would
-  // have passed Lambda's limit, had each label inherited it from its order's batch.
   const inheritedCount = computeInheritedCount(end, traffic);
   return decideVerdict({
     violations: [

@@ -17,7 +17,6 @@ const Report = z.object({
 
 /** @returns the line, and the paragraphs that the report quotes for it */
 export function judgeCheck({ status, output }: Ended): { verdict: Verdict; quotes: string[] } {
-  // `findings` is undefined if the output holds no valid report.
   const findings = Report.safeParse(extractJson(output))
     .data?.checks.filter(({ result }) => result !== "ok" && result !== "note")
     // The proof's app has alarms without a recipient on purpose. Another line of the report says

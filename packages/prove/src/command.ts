@@ -56,10 +56,6 @@ async function isConfirmed(): Promise<boolean> {
   return false;
 }
 
-/**
- * `stop` ends the run, and starts the removal of the stage. `leave`, on the second Ctrl-C, also
- * ends that removal.
- */
 function listenForSignals(): Signals {
   const [stop, leave] = [new AbortController(), new AbortController()];
   let hadCtrlC = false;

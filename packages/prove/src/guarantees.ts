@@ -1,12 +1,4 @@
-// For `npm run prove`: one judge for each guarantee of docs/guarantees.md, with the same name. A
-// judge reads the evidence of a run, and gives the verdict of one line of the report.
-//
-// A judge lists `violations`, and in `untried` what did not happen but is needed to test the
-// guarantee. A violation gives "failed", else an untried entry gives "not tried", else the verdict
-// is "held". An entry that is false or undefined does not count.
-//
-// `end`, `beforeActions` (before the operator acted) and `history` are snapshots of the stage.
-// `unlessLate` turns "failed" into "not tried" if work was still waiting when the time was over.
+// For `npm run prove`: one judge for each guarantee of docs/guarantees.md, with the same name.
 import { isDeepStrictEqual } from "node:util";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
@@ -52,16 +44,12 @@ const KILLS = [
 ] as const;
 const OUTAGES = ["dynamodb-down", "sns-down", "throw"] as const;
 
-/** `forged` is a webhook call with a wrong signature. It is not in `planned`. */
 const everyEvent = [...planned, plan.forged];
 const refused = planned.filter(({ refusal }) => refusal);
 /** The refused events that the proof never redrives. */
 const invalid = refused.filter(({ fault }) => fault !== "give-up");
 
-/**
- * The `wide` event reads a row with the most attributes that `get` accepts, to see whether DynamoDB
- * takes so large a guard. If DynamoDB refuses it, that says nothing about the events around it.
- */
+/** If DynamoDB refuses the `wide` event's guard, that says nothing about the events around it. */
 const ordinary = valid.filter(({ type }) => type !== types.wide);
 
 const hasAnyEvent = ({ deliveries }: Invocation, events: readonly PlannedEvent[]): boolean =>
@@ -83,7 +71,6 @@ function judgeOneEffect(evidence: Evidence): Verdict {
     );
   const repeated = valid.filter((event) => listDeliveries(event).length > 1);
   const killed = listEventsStruckBy(evidence, "die-after-commit", "die-after-publish");
-  // Each event without a message group also adds 1 to one shared row.
   const total = end.rows.get(keys.total)?.n ?? 0;
   const counted = planned.filter((event) => !event.group && timesWritten(end, event) > 0).length;
   return decideVerdict({
@@ -95,7 +82,6 @@ function judgeOneEffect(evidence: Evidence): Verdict {
       formatFinding(
         "handled more than once",
         planned.filter(
-          // `FILTERED` is a second subscriber, which has a filter.
           (event) => timesHandled(end, event) > 1 || timesHandled(end, event, FILTERED) > 1,
         ),
       ),
@@ -198,8 +184,7 @@ function judgeIsolation(evidence: Evidence): Verdict {
     valid.filter(({ group }) => group !== undefined),
     ({ group = "" }) => group,
   );
-  // `writer` is the consumer or a subscriber. It appends each event's id to one row per group. Only
-  // their order is compared: an event that is missing or repeated belongs to another guarantee.
+  // Only the order is compared: an event that is missing or repeated belongs to another guarantee.
   const isInOrder = (writer: string, group: string, events: readonly PlannedEvent[]) => {
     const ids = new Set(snapshot.rows.get(keys.order(writer, group))?.ids);
     const sent = events.map(({ id }) => id);
@@ -210,8 +195,7 @@ function judgeIsolation(evidence: Evidence): Verdict {
   };
   const findDisorderedGroups = (writer: string) =>
     [...groups].flatMap(([group, events]) => (isInOrder(writer, group, events) ? [] : group));
-  // A follower comes after a disrupted event in its FIFO group, and must wait for it. A follower
-  // that was not applied tests nothing.
+  // A follower that was not applied tests nothing.
   const unappliedFollowers = plan.followers.filter(({ id, group = "" }) =>
     [CONSUMER, subscriberOf.fifo].some(
       (writer) => !snapshot.rows.get(keys.order(writer, group))?.ids?.includes(id),

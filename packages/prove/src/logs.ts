@@ -41,7 +41,6 @@ async function readTables(stage: Stage): Promise<string[]> {
     plan.redrivenLoop.refused,
   ];
   return [
-    // Dead letters that the proof has not planned, and pending rows with an error.
     ...deadLetters
       .filter(
         (deadLetter) =>

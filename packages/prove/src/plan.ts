@@ -6,6 +6,7 @@ export type Component = (typeof components)[number];
 
 /** The subscriber that gets all notifications of a component. */
 export const subscriberOf = { standard: "StandardAll", fifo: "FifoAll" } as const;
+/** The standard component's second subscriber, which has a filter. */
 export const FILTERED = "Filtered";
 
 /** Every payload has both, and both must arrive unchanged. */
@@ -130,7 +131,6 @@ const retriedWhenIdle = onBoth((component) =>
   ),
 );
 
-/** A series is a run of numbered events of one type, such as `sale-1`, `sale-2` and so on. */
 const planInSeries = (series: Series, number: number): PlannedEvent => ({
   component: "standard",
   id: formatSeriesId(series, number),

@@ -35,7 +35,6 @@ export function judgeAllLines(findings: Findings): Record<"guarantees" | "assump
   const { evidence } = findings;
   const judgeLines = (judges: Judges) =>
     Object.entries(judges).map(([name, decide]) => {
-      // A string in place of a judge says why the proof never tries this line.
       if (typeof decide === "string") return { name, ...notTried(decide) };
       return { name, ...(evidence ? decide(evidence) : ENDED_EARLY) };
     });

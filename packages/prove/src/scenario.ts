@@ -2,8 +2,7 @@
 // the evidence of what the stage did. It judges nothing.
 //
 // `start` checks that a first event gets through. `run` then causes the faults, waits until the
-// queues are empty, sends again, replays and redrives through the API, and waits once more. A
-// snapshot is one reading of the stage's tables.
+// queues are empty, sends again, replays and redrives through the API, and waits once more.
 import { randomBytes } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import { errorText } from "@todoke/core/base/errors";
@@ -176,13 +175,10 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
 
   /**
    * Sends orders for at least `steadySeconds`, to test that Lambda does not take steady traffic for
-   * a loop. A subscriber answers each order with a follow-up, its "label", which can share a batch
-   * with a later order. If labels inherited Lambda's count of invocations, each such batch would
-   * raise it.
+   * a loop (see inherited-count.ts).
    *
-   * The sending continues until that count would be beyond Lambda's limit
-   * (`computeInheritedCount`), but at most for `MOST_STEADY_SECONDS`. A slow stage has fewer shared
-   * batches, and takes longer.
+   * The sending continues until an inherited count would be beyond Lambda's limit, but at most for
+   * `MOST_STEADY_SECONDS`. A slow stage has fewer shared batches, and takes longer.
    */
   async function sendOrders(): Promise<void> {
     const sends: Promise<void>[] = [];
@@ -210,8 +206,6 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     say("Posting a signed webhook, and one with a wrong signature");
     const signed = await stage.postWebhook(plan.webhook);
     const forged = await stage.postWebhook(plan.forged, randomBytes(24).toString("base64"));
-    // These faults hit a whole batch, so each is sent alone. `struck` has the events whose fault
-    // has happened.
     for (const [fault, events] of Map.groupBy(plan.alone, (event) => event.fault)) {
       say(`Causing the fault ${fault}`);
       await stage.send(events);
@@ -325,7 +319,6 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     const earlier = [...history];
 
     say("Sending again, replaying and redriving through the API");
-    // This row tells the app to end the faults `give-up` and `subscriber-gives-up`.
     await callWithRetries(() => stage.put(outputs.notes, { pk: FIXED, kind: "fixed" }));
     const actions = await Promise.all(components.map((name) => actAsOperator(name, beforeActions)));
     const hasSettledAgain = await settle(
@@ -343,7 +336,6 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     const evidence = {
       history: earlier,
       beforeActions,
-      // A scan can see half of a transaction, so this tries to get two snapshots that agree.
       end: await takeStillSnapshot(recordSnapshot),
       hasSettled: hasSettled && hasSettledAgain,
       webhook,

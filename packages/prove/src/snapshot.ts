@@ -54,7 +54,6 @@ export async function takeSnapshot({ outputs, scan }: Stage): Promise<Snapshot> 
     scanBoth("inbox"),
     scanBoth("deadLetters"),
   ]);
-  // In these notes, the app has recorded its own invocations and faults.
   const notes = noteItems.map((item) => Note.parse(toPlain(item)));
   const { receipt = [], row = [] } = Object.groupBy(inbox, ({ event_id }) =>
     isReceiptKey(event_id?.S ?? "") ? "receipt" : "row",

@@ -50,10 +50,7 @@ export function formatFinding(
   return ids.length > 0 ? `${label}: ${ids.slice(0, 3).join(", ")}${suffix}` : undefined;
 }
 
-/**
- * The events that were planned with one of these faults, and whose fault has really happened. `end`
- * is the run's last snapshot.
- */
+/** The events that were planned with one of these faults, and whose fault has really happened. */
 export const listEventsStruckBy = (
   { end }: Evidence,
   ...faults: readonly Fault[]

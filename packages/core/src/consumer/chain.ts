@@ -1,6 +1,5 @@
-// Ends a loop of events. In a chain, each event causes the next: a subscriber sends a follow-up, or
-// a component's queue receives the notification. The consumer refuses an event whose chain is too
-// long. messages/depth.ts says how the depth is passed on.
+// Ends a loop of events: the consumer refuses an event whose chain is too long. messages/depth.ts
+// says what a chain is, and how the depth is passed on.
 import { limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
 import { readLabel } from "../messages/attributes.ts";

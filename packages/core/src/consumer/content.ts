@@ -1,5 +1,4 @@
-// The types of what prepare() finds in a message. An event is ready to be recorded (`Decided`),
-// needs `load()` first (`Unloaded`), is refused, is ignored, or must be retried.
+// The types of what prepare() finds in a message.
 import type { Refusal } from "../base/errors.ts";
 import type { EventInMessage } from "../dead-letters/send.ts";
 import type { Guard } from "../definition/guard.ts";

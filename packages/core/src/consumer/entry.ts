@@ -11,17 +11,13 @@ import type { Decision, EventContent, ReceivedEvent } from "./content.ts";
 import type { Outcome, SentIn } from "./result.ts";
 import type { Wait } from "./waits.ts";
 
-/**
- * Adds the consumer's fields to the `Slot` of recording/order.ts, which has `prepared`, `isSqlDone`
- * and `outcome`. The steps of a batch fill them in.
- */
+/** The steps of a batch fill in these fields. */
 export interface Entry extends Slot, ReceivedEvent {
   eventId: string | undefined;
   readonly eventType: string | undefined;
 
   /**
-   * The decision is the result of the definition: the prepared event or its failure, with the
-   * guards of the rows that `load()` has read. Missing before `load()`, and after one of those rows
+   * The result of the definition. Missing before `load()`, and after a row that `load()` has read
    * has changed.
    */
   decision: Decision | undefined;
@@ -83,8 +79,6 @@ function toInitialOutcome(content: EventContent): SlotOutcome | undefined {
     case "given-back":
       return createRetry(content.why, content.error);
     case "refused":
-      // With `identified`, an earlier version of the definition may have recorded the event. It
-      // then gets the outcome `invalid`, which can still turn out to be a duplicate.
       return content.identified ? { ...toRefused(content), kind: "invalid" } : toRefused(content);
   }
 }

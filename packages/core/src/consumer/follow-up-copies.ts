@@ -6,7 +6,7 @@
 // letter is still open.
 //
 // The consumer calls `skipFollowUpCopies` before it records the batch, and `retryUnfinishedCopies`
-// at the end. An `Entry` is one event of the batch, with its outcome so far.
+// at the end.
 import { computeFollowUpHash, decidesForCopies } from "../dead-letters/follow-ups.ts";
 import { receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
@@ -20,9 +20,6 @@ export type SkippedCopies = ReadonlyMap<Entry, Entry>;
  * so they are skipped like duplicates.
  */
 export function skipFollowUpCopies(entries: readonly Entry[]): SkippedCopies {
-  // `decidesForCopies` keeps the follow-ups whose result counts for all their copies. It leaves out
-  // one that was sent in a Postgres transaction whose commit the consumer has not seen: another
-  // attempt of the handler may be the one that commits.
   const undecided = entries
     .filter(decidesForCopies)
     .filter(

@@ -1,11 +1,6 @@
 // The loop that records a batch. It asks recording/order.ts which events may go on. In a large
 // batch, each turn sees only a window: the events that can go next, and those that can hold them
 // back.
-//
-// An entry (entry.ts) is the state of one event. It is open until `settle` or a step gives it an
-// outcome. Its decision is the prepared event or the failure, with the guards of the rows that
-// `load()` has read. If one of those rows changes, the decision is dropped, and the event is loaded
-// again.
 import { limits } from "../base/limits.ts";
 import { backoffMilliseconds, type TimeLeft } from "../base/time.ts";
 import { type Guard, hasRowChanged } from "../definition/guard.ts";
@@ -67,9 +62,6 @@ export async function recordAll(
   /** @returns false if no event of the window can go on */
   async function takeTurn(window: Groups<Entry>): Promise<boolean> {
     const unsettled = window.flat().filter(isOpen);
-    // `eligible`: the first open events of each group, which nothing holds back. `selectNext`
-    // narrows them to those that are ready for a step. An event that is not ready holds back the
-    // rest of its group.
     const eligible = order.next(window);
     const prepared = selectNext(eligible, isPrepared);
     const readyForDynamoDb = selectNext(prepared, (entry) => !needsSql(entry));
@@ -192,7 +184,6 @@ function lookUpFirst(eligible: Groups<Entry>, context: LoopContext): Promise<voi
   );
 }
 
-/** Looks up the events with `load()` that are not known to be new. */
 function lookUpUnknown(eligible: Groups<Entry>, context: LoopContext): Promise<void> {
   const unchecked = eligible.flat().filter((entry) => hasLoad(entry) && !entry.isNew);
   return lookUp(unchecked, context);
@@ -219,10 +210,7 @@ async function lookUp(
   }
 }
 
-/**
- * Runs `loadAndDecide` for each event: `toUnloaded` in decide.ts has put it into `content.load`.
- * The calls of `get()` of all these events share one BatchGetItem.
- */
+/** The calls of `get()` of all these events share one BatchGetItem. */
 async function runLoads(entries: readonly Entry[], context: LoopContext): Promise<void> {
   const { timeLeft } = context;
   const readRow = createBatchedRowReader(context, timeLeft);

@@ -1,8 +1,4 @@
 // What becomes of an event that is refused: a duplicate after all, a wait, or a dead letter.
-//
-// An entry is one event of the batch, and it is "open" while it has no `outcome`. The functions
-// here set that outcome. `invalid` means that the definition has refused the event, but it may
-// still be a duplicate. `refused` means that it is on its way to a dead letter.
 import { errorText } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { computeFollowUpHash } from "../dead-letters/follow-ups.ts";
@@ -39,14 +35,10 @@ export async function keepEarlierRefusals(
     const refusals = await deadLetters.find(redelivered, timeLeft);
     for (const [index, entry] of redelivered.entries()) {
       const refusal = refusals[index];
-      // `settled`: the event needs nothing more. Its dead letter is resolved, or it repeats a
-      // follow-up that already has a dead letter.
       if (refusal === "settled") entry.outcome = { kind: "already-applied" };
       else if (refusal) {
         const { committedStamp, ...cause } = refusal;
-        // The dead letter remembers whether the consumer has seen the producer's commit.
         if (committedStamp === entry.stamp?.key) entry.committedStamp = committedStamp;
-        // The dead letter's row is stored. Its copy is still to be sent to the dead-letter queue.
         entry.outcome = { ...cause, kind: "dead-letter", isSent: false };
       }
     }
@@ -71,7 +63,6 @@ export async function lookUpInvalid(entries: readonly Entry[], context: Context)
   const invalid = entries.flatMap((entry) => {
     const { content, outcome } = entry;
     if (isOpen(entry)) openIds.add(entry.eventId);
-    // `identified` has the id of a refused event, if one could be found.
     if (outcome?.kind !== "invalid" || content.kind !== "refused" || !content.identified) return [];
     const event = content.identified;
     return openIds.has(event.eventId) ? [] : { entry, event, refusal: toRefused(outcome) };
@@ -110,7 +101,7 @@ export async function countWaits(entries: readonly Entry[], context: Context): P
   for (const [index, { event, reason, detail, thrown }] of waiting.entries()) {
     event.wait = waits[index];
     // This batch may have recorded the awaited event after this try. So an event whose wait has
-    // just ended gets one more try. `wasOver`: the wait had already ended at the previous delivery.
+    // just ended gets one more try.
     const getsLastTry = hasRecorded && reason !== "commit_unknown" && !event.wait?.wasOver;
     event.outcome =
       event.wait?.isOver && !getsLastTry

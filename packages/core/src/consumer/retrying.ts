@@ -23,9 +23,8 @@ export function buildEndOfBatch(
     const record = byId.get(event.messageId);
     if (record && outcome.kind === "given-back" && isRetrying(event, record)) {
       const { why: reason, dependency, error } = outcome;
-      // A FIFO message gets only so many rows: see `ROWS_PER_FIFO_MESSAGE`. But an event that waits
-      // on purpose gets its row even without room. The row counts its waits, which would never end
-      // without it.
+      // An event that waits on purpose gets its row even without room. The row counts its waits,
+      // which would never end without it.
       if (isFifo(record) && wait === undefined && !hasRoom(record, reason)) continue;
       const row = toConsumerRetryRow(event);
       retrying.push({
@@ -91,9 +90,8 @@ const isRetrying = ({ outcome }: EventResult, record: QueueRecord): boolean =>
  * Whether a finished event may have a retry row that must be deleted. It has none on its first
  * delivery.
  *
- * `retryId` is set if the message holds several events. One event of a long array can wait for an
- * hour. Each delivery then skips all the others, and must not delete their rows each time: the
- * delivery that recorded one of them has done that.
+ * One event of a long array can wait for an hour. Each delivery then skips all the others, and must
+ * not delete their rows each time: the delivery that recorded one of them has done that.
  */
 const mayHaveRow = ({ receiveCount, retryId, outcome }: EventResult): boolean =>
   receiveCount > 1 && (retryId === undefined || !["skipped", "ignored"].includes(outcome.kind));

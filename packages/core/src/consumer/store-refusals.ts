@@ -1,11 +1,5 @@
 // Stores refused events as dead letters, each at the point of its batch that keeps its group in
 // order.
-//
-// A dead letter is a row, and a copy in the dead-letter queue. `deadLetters.send` writes both, and
-// `deadLetters.store` only the row.
-//
-// `takeUntilFailure` cuts a group at its first event that SQS must deliver again. A refusal is no
-// such failure, so the refused events before that point stay in the group.
 import type { Refusal } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
 import type { DeadLetter, DeadLetters } from "../dead-letters/send.ts";
@@ -84,9 +78,7 @@ function toDeadLetters(entry: Entry): DeadLetter[] {
   const { record, body, idBody, occurrence, eventId, eventType, content, committedStamp } = entry;
   const refusal = refusalOf(entry);
   if (refusal === undefined) return [];
-  // These fields decide the id of the row: see `EventInMessage`.
   const eventInMessage = { record, body, idBody, ...(occurrence !== undefined && { occurrence }) };
-  // If the schema has refused the payload, this is what `eventId()` returns for it.
   const uncheckedId = content.kind === "refused" ? content.identified?.eventId : undefined;
   const { reason, detail, facts } = refusal;
   return [

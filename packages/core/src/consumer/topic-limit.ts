@@ -37,8 +37,6 @@ export async function fitTopic(
   const bytes = countNotificationBytes(decided.event);
   if (bytes <= FITS_ANY_TOPIC_BYTES || sizeLimit === undefined) return decided;
   const { maxBytes, error } = await sizeLimit();
-  // Todoke may have added attributes: the trace and the depth. `within` builds the event again
-  // without those that do not fit.
   const smaller = bytes > maxBytes ? decided.within?.(maxBytes) : undefined;
   const fitted = smaller?.kind === "prepared" ? smaller : decided;
   const refusal = sizeRefusal(countNotificationBytes(fitted.event), maxBytes);
@@ -47,7 +45,6 @@ export async function fitTopic(
   return error === undefined ? toRefused(refusal) : createRetry("unavailable", error);
 }
 
-/** Refuses the prepared events whose notifications are too large for the topic. */
 export const checkTopicLimit = (
   received: readonly ReceivedEvent[],
   sizeLimit: ReadSizeLimit,

@@ -18,7 +18,6 @@ export const DeadLetterEntity = new Entity({
     /** The row's group and shard, from `groupShard`. Only an open row has it. */
     group_shard: { type: "string" },
     event_id: { type: "string" },
-    /** Sorts by the time of the first failure, then by the failure's place in its batch. */
     position: { type: "string", required: true },
     // Only the index `by_time` has the columns below.
     group: { type: "string" },

@@ -12,9 +12,9 @@ export interface Labelled extends Pick<OutgoingMessage, "groupId" | "deduplicati
 }
 
 /**
- * Sends dead letters to a queue, each with its label: the message attribute in which Todoke
- * describes it. A queue that the app supplied can have a lower size limit. The consumer has no
- * permission to read the queue's attributes, so the limit is taken from SQS's refusal.
+ * Sends dead letters to a queue, each with its label. A queue that the app supplied can have a
+ * lower size limit. The consumer has no permission to read the queue's attributes, so the limit is
+ * taken from SQS's refusal.
  *
  * @returns one outcome per dead letter, in the order given. Errors of SQS are outcomes.
  */

@@ -64,6 +64,8 @@ export interface JobResult {
   /**
    * `moved`: the job redrives it, and waits for the consumer's result. It is set before the message
    * is sent to the event queue.
+   *
+   * `came_back`: the redriven dead letter has failed again.
    */
   readonly outcome:
     | Resolution
@@ -80,7 +82,7 @@ export interface JobResult {
   readonly other_job_id?: string | undefined;
 }
 
-/** One dead letter. Times are ISO 8601 in UTC. */
+/** Times are ISO 8601 in UTC. */
 export interface DeadLetterRow {
   /** The id of the SQS message, with a suffix if the dead letter is one of several events in it. */
   readonly message_id: string;

@@ -129,15 +129,11 @@ export const reopened = (row: DeadLetterRow, { body }: QueueMessage): DeadLetter
  */
 function isNewFailure(row: DeadLetterRow, { jobId, sourceMessageId }: FailedMessage): boolean {
   if (row.status !== "open") return false;
-  // `moved`: the job has redriven the row, and still waits for its result.
   if (jobId !== undefined) return row.job?.id === jobId && row.job.outcome === "moved";
   return sourceMessageId !== row.source_message_id && sourceMessageId !== row.last_message_id;
 }
 
-/**
- * @param index the failure's place in its batch
- * @returns the row as `after`, and its compressed message as `packed`
- */
+/** @param index the failure's place in its batch */
 function createRow(failure: FailedMessage, index: number, shard: number) {
   const { id, kind, message } = failure;
   const { stored, packed } = packMessage(message);
@@ -170,12 +166,9 @@ function createRow(failure: FailedMessage, index: number, shard: number) {
 function addFailure(row: DeadLetterRow, failure: FailedMessage): DeadLetterRow {
   const columns = toFailureColumns({ ...failure, eventType: failure.eventType ?? row.event_type });
   const stated = findStatedId(failure);
-  // An id that was taken from an invalid payload has `event_id_guessed`. If the row already has the
-  // id from a valid payload, it keeps that one.
   const keepsValidId = stated?.event_id_guessed && !row.event_id_guessed;
   const changed = { ...row, ...columns, ...(!keepsValidId && stated) };
   const after = withHistory(changed, toHistoryEntry(columns, failure));
-  // After a redrive, its job gets the result that the dead letter has failed again.
   return failure.jobId === undefined ? after : withResult(after, "came_back", columns.reason);
 }
 
@@ -197,9 +190,8 @@ function toFailureColumns(failure: FailedMessage) {
   const error = detail && normalizeError(reason, detail);
   const error_facts = toStoredFacts(failure.facts, detail);
   const facts = parseErrorFacts({ reason, error_facts }, detail);
-  // The cause is one part of the group's hash. It is the place where the app's code threw, or else
-  // the error's text. A crash keeps the text that older versions wrote for it, so that it joins the
-  // groups that they have stored.
+  // A crash keeps the text that older versions wrote for it, so that it joins the groups that they
+  // have stored.
   const cause = facts.case === "crashed" ? OLD_CRASHED : (placeOfError(reason, facts) ?? error);
   // The dashboard's card for a group names the sender, so all rows of a group must have the same
   // one.

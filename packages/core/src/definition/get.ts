@@ -135,12 +135,7 @@ interface Request {
 
 /** A guard that is still being built. Each `get` of the row adds to it. */
 interface OpenGuard extends Guard {
-  /**
-   * The attributes of the row's entity or schema. The guard checks that the missing ones are still
-   * missing.
-   */
   readonly declared: Set<string>;
-  /** The stored value of each attribute in which the app got a rounded number. */
   readonly rounded: Item;
 }
 
@@ -284,14 +279,10 @@ function toTableRequest(
     key: toItem(key, table),
     async convert(item, guard) {
       const row = wrapNumbers ? unmarshall(item, { wrapNumbers }) : toPlain(item);
-      // A Standard Schema cannot list its attributes. So it gets a proxy of the row, which notes
-      // the names that it reads.
       const watched = watchRow(row, guard.declared, (name) => {
         if (!wrapNumbers) noteRounding(name, guard, warn);
       });
       const result = await schema["~standard"].validate(watched.row);
-      // False if the schema has worked on a copy of the row, and its attributes cannot be found in
-      // another way.
       if (!watched.addNamesBehindCopy(schema)) {
         warn({ code: "schema_names_nothing", table });
       }

@@ -24,7 +24,7 @@ export interface Guard {
    * that was missing, and checks that it still is.
    */
   readonly declared: ReadonlySet<string>;
-  /** The attributes of `stored` in which the app got a rounded number. */
+  /** The attributes of `stored`, with all their digits, in which the app got a rounded number. */
   readonly rounded?: Item;
 }
 

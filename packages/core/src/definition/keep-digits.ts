@@ -7,8 +7,6 @@ import { type Item, isExact, toNumber, toPlain } from "../dynamodb/attribute-val
 import type { GuardedWrite } from "./guard.ts";
 
 export function keepStoredDigits(write: GuardedWrite): GuardedWrite {
-  // The stored attributes, with all their digits, in which `get` has given the app a rounded
-  // number.
   const rounded = write.guard?.rounded ?? {};
   if (Object.keys(rounded).length === 0) return write;
   const { Put, Update } = write.item;

@@ -165,7 +165,7 @@ export interface PassedOn {
 /**
  * Adds the trace, and then the depth in the chain of events, as far as the app's attributes leave
  * room. So they never make a notification invalid. They are stored with it, and each copy has those
- * of the delivery which recorded the event. The first event of a chain (`FIRST`) gets no depth.
+ * of the delivery which recorded the event. The first event of a chain gets no depth.
  *
  * @param topicBytes the topic's size limit, if it has been read
  * @returns the same object if it has added nothing

@@ -113,7 +113,6 @@ const COMMON_FIELD =
 function checkFields(action: Action, params: Params, warn: Warn | undefined): void {
   const table = params.TableName;
   const required: readonly string[] = REQUIRED_FIELDS[action];
-  // The app has written an item such as `{ Put: … }`, and not an operation with `params()`.
   const isTransactItem = params[ACTION] !== undefined;
   for (const [field, value] of Object.entries(params)) {
     if (value === undefined || required.includes(field) || COMMON_FIELD.test(field)) continue;

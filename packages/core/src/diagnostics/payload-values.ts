@@ -22,7 +22,6 @@ import { type Json, parseJson } from "../base/json.ts";
  */
 export function withoutPayload(text: string, payload: Json, shown: readonly string[] = []): string {
   const { values, shared } = collectValues(payload);
-  // `shared` has the finished indexes of the parts that several events share: see `shareValues`.
   const indexes = [toIndex(values.filter((value) => !shown.includes(value))), ...shared];
   // An error of JSON.parse quotes any piece of its input, so that quote is removed first.
   const source = text

@@ -116,7 +116,6 @@ const withoutIndexes =
         : warning,
     );
 
-/** The converted numbers and sets for which {@link isExact} is true. */
 const exactValues = new WeakSet<AttributeValue>();
 
 function markAsExact(value: AttributeValue): AttributeValue {

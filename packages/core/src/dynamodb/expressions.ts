@@ -12,7 +12,6 @@ export function addToCount(delta: number, columns: object) {
   };
 }
 
-/** Declares `#name` and `:name` for each value. */
 export function bindPlaceholders(values: Readonly<Record<string, unknown>>) {
   const entries = Object.entries(values);
   return {

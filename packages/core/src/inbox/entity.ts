@@ -13,7 +13,7 @@ const byId = {
  * "none"` and bare templates). By default ElectroDB would lower-case it, and two ids could become
  * one.
  *
- * The entities have no table and no client: see requests.ts.
+ * The entities have no table and no client: see dynamodb/requests.ts.
  */
 export const Inbox = new Entity({
   model: { service: "todoke", entity: "processed_event", version: "1" },
@@ -40,7 +40,6 @@ export const Inbox = new Entity({
     due_at: { type: "string" },
     sent_at: { type: "string" },
     parked_at: { type: "string" },
-    /** An admin has removed the notification and all other content. */
     erased_at: { type: "string" },
     attempts: { type: "number", required: true },
     last_error: { type: "string" },
@@ -108,7 +107,7 @@ export const Inbox = new Entity({
 
 export type NewRow = EntityItem<typeof Inbox>;
 
-/** The receipts, which share the table with the rows. See receipt.ts. */
+/** See receipt.ts. */
 export const Receipts = new Entity({
   model: { service: "todoke", entity: "receipt", version: "1" },
   attributes: {

@@ -73,7 +73,6 @@ export interface InboxRow {
   readonly pending_shard: string | undefined;
 }
 
-/** The value of `source.received_at` for a message. */
 export function receivedAtOf({ attributes }: QueueRecord): string | undefined {
   const sent = Number(attributes.SentTimestamp);
   return sent > 0 ? isoTime(sent) : undefined;
@@ -145,7 +144,6 @@ const isWrittenRow = (value: unknown): value is WrittenRow =>
  */
 export const shardOf = (eventId: string): string => formatShard(crc32(eventId) % limits.shardCount);
 
-/** All shards, in order. */
 export const allShards = (): readonly string[] =>
   Array.from({ length: limits.shardCount }, (_, index) => formatShard(index));
 

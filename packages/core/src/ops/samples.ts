@@ -14,10 +14,6 @@ import {
 } from "./store.ts";
 import type { OpsTable, TimeRange } from "./table.ts";
 
-/**
- * @returns `stages` is JSON with the latest sample of each part of the pipeline. It does not mean
- * SST's stages.
- */
 export const readLatestSamples = (table: OpsTable): Promise<{ stages: string } | undefined> =>
   getOpsRow(flags.watch, table);
 

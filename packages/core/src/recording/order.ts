@@ -5,8 +5,8 @@
 // 3. Two events with one id never write to two databases.
 // 4. An event with load() sees the rows of the events before it.
 //
-// Each event has a `Slot`. `createBatchOrder` gives the events that may go next. The other
-// functions narrow these down for one step, such as `load()` or a commit.
+// `createBatchOrder` gives the events that may go next. The other functions narrow these down for
+// one step, such as `load()` or a commit.
 import type { Refusal } from "../base/errors.ts";
 import type { RecordOutcome } from "./outcome.ts";
 import type { PreparedEvent } from "./prepared-event.ts";
@@ -67,7 +67,7 @@ export const isPrepared = <Member extends Slot>(slot: Member): slot is Member & 
 export const needsSql = ({ prepared, isSqlDone }: Slot): boolean =>
   prepared?.sql !== undefined && !isSqlDone;
 
-/** SQS redelivers the event, and on FIFO the rest of its group. */
+/** SQS redelivers the event, and on FIFO the rest of its group. A refusal is no failure. */
 export const hasFailed = ({ outcome }: Slot): boolean => outcome?.kind === "given-back";
 
 /**

@@ -1,6 +1,5 @@
 // Decides what became of an event, from the reasons of a cancelled transaction or from the items
-// that are stored under its id. A guard is a condition that a row which `load()` has read is
-// unchanged.
+// that are stored under its id.
 import { isDeepStrictEqual } from "node:util";
 import { hasRowChanged } from "../definition/guard.ts";
 import type { Write } from "../definition/write.ts";
@@ -117,9 +116,8 @@ function checkGuards({ writes }: PlannedEvent, reasons: readonly Reason[]): Verd
     const reason = guard && reasons[index];
     if (reason?.kind === "contended") unchecked = reason;
     if (guard === undefined || reason?.kind !== "condition-failed") continue;
-    // A guard `isJoined` if its write also has a condition of the app. The two are then one
-    // condition. DynamoDB does not say which half failed, so the row that it returns is compared
-    // with the one that load() has read.
+    // A joined guard and the app's condition are one condition. DynamoDB does not say which half
+    // failed, so the row that it returns is compared with the one that load() has read.
     if (!guard.isJoined || hasRowChanged(guard, reason.item)) return ROW_CHANGED;
   }
   return unchecked;
@@ -160,8 +158,6 @@ function classifyFailedConditions(
   failed: readonly FailedCondition[],
 ): Verdict {
   const { eventId, receipt } = event;
-  // Version 0.1 wrote no receipts. If a Put has failed on a row that holds this event's id, the
-  // event counts as applied, with a warning.
   const warning = checkAppliedWithoutReceipt(eventId, failed);
   if (warning !== undefined) return { kind: "already-applied", warning };
 
@@ -170,11 +166,9 @@ function classifyFailedConditions(
     const detail = `The row of ${missing.write.table} that this event would ${chooseVerb(missing.write)} does not exist`;
     return refuseWrite(event, missing.write, "row_missing", detail);
   }
-  // A write is `supersedable` if it is wrapped in `unlessSuperseded`. If only such writes have
-  // failed, the event is superseded, unless `findCompositeConflict` finds another cause.
   const conflict = failed.find(({ write }) => !write.supersedable)?.write;
   if (conflict === undefined) {
-    // The consumer must still store a receipt that says so. A subscriber's event has no `receipt`.
+    // A subscriber's event has no `receipt`.
     return (
       findCompositeConflict(event, failed) ?? { kind: receipt ? "newly-superseded" : "superseded" }
     );

@@ -2,8 +2,6 @@
 // a turn must not look at all events. A turn gets a window: the events that can go next, and those
 // for which one of them may have to wait, because they share its id, a row or its message group.
 // The rules of order.ts then choose the same events as from the whole batch.
-//
-// A slot is one event of the batch. It is open until it has an outcome.
 import { limits } from "../base/limits.ts";
 import { type Groups, hasFailed, holdsBack, isOpen, type Slot } from "./order.ts";
 

@@ -25,7 +25,7 @@ export interface HandlerRun {
   readonly causedBy: CausedBy;
   /** The subscriber's `name`. */
   readonly sender: string;
-  /** The depth of the event whose notification is handled: its place in a chain of follow-ups. */
+  /** The depth of the event whose notification is handled. */
   readonly depth: Depth;
   readonly trace: Trace | undefined;
   readonly warn: Warn;

@@ -131,7 +131,7 @@ export async function sendEvents(
   }
   const handlerRun = getCurrentHandlerRun();
   // A subscriber must store the refusals that its handler has received, before the handler acts on
-  // them by sending. `isStamped` means that the events are sent with `tx`.
+  // them by sending.
   if (handlerRun && events[0]) await handlerRun.beforeSend(events[0].isStamped === true);
   const isSent = events.map(() => false);
   const failures = new Map<number, Failure>();
@@ -259,8 +259,6 @@ function toMessage(
   [index, event]: Entry,
   { id, fifo, handlerRun, failures }: Sending,
 ): OutgoingMessage {
-  // A follow-up gets attributes that name its cause and its depth. They are left out if the message
-  // has no room for them, or if SQS has refused it as too long.
   const mayAddCause = handlerRun && !failures.get(index)?.wasTooLong;
   const attributesWithCause = mayAddCause ? buildFollowUpAttributes(event, handlerRun) : undefined;
   if (!attributesWithCause)

@@ -51,11 +51,7 @@ const NOT_FROM_TODOKE: SubscriberOutcome = {
   error: "The message has no event_id or event_type attribute, so Todoke did not publish it",
 };
 
-/**
- * Handles one notification, and logs its outcome. It never throws.
- *
- * @param carrier the message that has brought the notification
- */
+/** Handles one notification, and logs its outcome. It never throws. */
 export async function dispatch(
   notification: Handled["notification"],
   carrier: Carrier,
@@ -71,7 +67,6 @@ export async function dispatch(
       // notification was retrying, it is kept as undelivered.
       return (await keepIfWanted(notification, carrier, timeLeft, dispatcher)) ?? NO_HANDLER;
     }
-    // The clock is wrong, so the deadline is unknown, and no handler may start.
     if (clockError !== undefined)
       return { kind: "given-back", why: "out_of_time", error: clockError };
     return handleNotification(notification, handler, timeLeft, dispatcher, carrier);

@@ -1,6 +1,6 @@
-// Follow-ups are the events that a handler has sent. They are stored as columns of the
-// notification's item in the subscriber's inbox. They lead from an event to its follow-ups without
-// an index, and are written with the receipt.
+// A handler's follow-ups are stored as columns of the notification's item in the subscriber's
+// inbox. They lead from an event to its follow-ups without an index, and are written with the
+// receipt.
 import { isJsonObject } from "../base/json.ts";
 import { utf8Bytes } from "../base/text.ts";
 import { type Item, toPlain } from "../dynamodb/attribute-value.ts";

@@ -23,7 +23,6 @@ const REMOVED =
  * For a notification without a handler: moves it to the undelivered queue if an earlier attempt had
  * a handler.
  *
- * @param carrier the SQS message that has brought the notification
  * @returns undefined if the notification can be skipped. It never throws.
  */
 export async function keepIfWanted(
@@ -40,8 +39,7 @@ export async function keepIfWanted(
   if (claim.kind !== "claimed") return claim;
 
   const notMoved = await carrier.moveToUndelivered(REMOVED, "handler_removed");
-  // The claim lists the moved message, so that a redelivery of it is skipped. `error` is set if the
-  // move or this write has failed.
+  // The claim lists the moved message, so that a redelivery of it is skipped.
   const error =
     notMoved?.cause ?? (await claim.addGivenUp(carrier.messageId).then(() => undefined, errorText));
   // The claim stays without a receipt, so that a resend finds it again.

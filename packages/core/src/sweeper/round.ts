@@ -1,8 +1,5 @@
 // One round of a sweep: reads some due rows, claims them, publishes them, and stores each result.
-// sweep.ts chooses the rows. A suspect is a row that may have crashed earlier runs.
-//
-// `tally` collects the counts of the run. `tally.settled` takes the rows that another process has
-// claimed or sent. The count `parked` is that of the rows that this run has stopped.
+// sweep.ts chooses the rows.
 import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type Clock, isoTime, type Random, type TimeLeft } from "../base/time.ts";
@@ -56,13 +53,11 @@ interface RoundResult {
   readonly ranOutOfTime: boolean;
   /** The ids of the events that no longer block their group: published or stopped. */
   readonly cleared: ReadonlySet<string>;
-  /** The events that must be published alone, with their attempts. */
+  /** The events that must be published alone, with their attempts. See {@link isSuspect}. */
   readonly suspects: ReadonlyMap<string, number>;
 }
 
 /**
- * One round of the sweeper: read, claim, publish, mark.
- *
  * A row is claimed before it is published, so one that crashes the process is not retried at once.
  * A row that fails while others succeed uses up an attempt, or is stopped. During an outage the
  * claims are released instead; otherwise an hour of outage would use up the attempts of every row.
@@ -111,8 +106,7 @@ export async function publishRound(
   const toEventIds = (attemptList: readonly Attempt[]) =>
     attemptList.map(({ claim }) => claim.row.event_id);
   tally.sent(toEventIds(withOutcome("sent")));
-  // "unmarked": SNS has the notification, but the row is still pending. It is published a second
-  // time after its lease.
+  // An unmarked row is published a second time after its lease.
   tally.failed(withOutcome("unmarked").length, "Published, but not marked as sent");
 
   // Decides whether a failure is the row's fault or an outage. It can be the row's fault if the
@@ -161,7 +155,6 @@ export async function publishRound(
   };
 }
 
-/** A claimed row and the result of publishing it. */
 interface Attempt {
   readonly claim: Claim;
   readonly outcome: PublishOutcome;

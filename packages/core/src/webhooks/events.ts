@@ -32,7 +32,6 @@ export interface RequestContent {
 /** Finds the events of a request. It never throws, because some providers do not retry. */
 export function parseWebhookRequest(endpoint: Endpoint, request: VerifiedRequest): RequestContent {
   const toUnreadable = (fault: string) => toDeadLetter(endpoint, request, fault);
-  // `known` is set if the provider is one of Todoke's, and not an object of the app.
   const { formField, formatAdvice = SEND_JSON } = endpoint.known ?? {};
   if (!isUtf8(request.body)) {
     return { events: [toUnreadable(`Its body is not UTF-8. ${formatAdvice}`)] };
@@ -44,7 +43,6 @@ export function parseWebhookRequest(endpoint: Endpoint, request: VerifiedRequest
   }
   try {
     const content = endpoint.provider.read(body, request.header);
-    // A text is the answer to a handshake.
     if (typeof content === "string") return { events: [], answer: content };
     const results = content.map((event) => toEvent(endpoint, request, event));
     const events = results.filter((result) => typeof result !== "string");

@@ -24,9 +24,6 @@ const ORDINARY_HEADER =
 /**
  * Reads the headers in two ways: as they were sent, and tidied (see `tidyHeaderValue`). The caller
  * tests the readings in their order.
- *
- * `provider.signed` extracts the signatures through a function that looks up a header. `known` is
- * set if the provider is one of Todoke's.
  */
 export function findSignature({ provider, known }: SignedEndpoint, headers: Headers): Found {
   const requestedNames = new Set<string>();

@@ -1,7 +1,5 @@
 // The webhook providers that Todoke knows, and the types with which an app describes another one.
-//
-// The type parameter `Missing` is `undefined` where an optional field may be given as undefined,
-// and otherwise `never`. See base/in-call.ts.
+// base/in-call.ts explains their type parameter `Missing`.
 import { isJsonObject, type Json, type JsonObject } from "../base/json.ts";
 import { toEventId } from "../definition/event-id.ts";
 

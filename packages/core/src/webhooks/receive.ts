@@ -98,7 +98,6 @@ export async function receiveWebhook(
     return response;
   }
 
-  // `answer` is set if the request is the provider's handshake.
   const { events, answer = "" } = parseWebhookRequest(endpoint, result);
   try {
     if (events.length > 0) await send(events);
@@ -111,10 +110,7 @@ export async function receiveWebhook(
 
 interface Refused {
   readonly refusal: NotAccepted;
-  /**
-   * Set if the app has passed a provider object of its own, and its function `signed`, which reads
-   * the signature from the headers, has thrown.
-   */
+  /** Set if `signed` of the app's own provider has thrown. */
   readonly thrown?: { readonly error: unknown } | undefined;
 }
 
@@ -123,8 +119,6 @@ async function verifySignature(
   endpoint: SignedEndpoint,
   clock: Clock,
 ): Promise<VerifiedRequest | Refused> {
-  // A proxy may have rewritten the headers, so they are read both as sent and tidied. Each of these
-  // readings has a signature, and one right signature is enough.
   const { readings, hasSignatureHeader, thrown } = findSignature(endpoint, request.headers);
   if (readings.length === 0) {
     if (hasSignatureHeader) return { refusal: UNREADABLE_HEADER, thrown };

@@ -51,8 +51,7 @@ export async function* measureCosts({
     system.moveClock(limits.sweepIntervalSeconds);
   }
   const sweep = await countCalls(system, () => system.sweeper.run());
-  // The usage that the gateway cannot count. `estimateLambdaUsage` takes the invocations, and the
-  // seconds and log lines of each.
+  // The usage that the gateway cannot count.
   const idle = {
     ...estimateLambdaUsage(1, SECONDS.sweep, 3),
     schedules: 1,
@@ -87,9 +86,8 @@ export async function* measureCosts({
   await consume(1);
   const single = await countCalls(system, () => consume(1));
   const batch = await countCalls(system, () => consume(limits.batchSize));
-  // The case "one event, every second" has two parts. `steady` starts with one event's share of the
-  // counters' writes, of which each takes one unit. `countCalls` then adds the calls of one
-  // invocation to it, once, and leaves out those on Ops.
+  // The case "one event, every second" has two parts: one event's share of the counters' writes, of
+  // which each takes one unit, and the calls of one invocation without those on Ops.
   const counterWritesPerEvent = await countCounterWritesPerEvent();
   const steady = {
     ...createEmptyCounts(),
@@ -110,10 +108,7 @@ export async function* measureCosts({
   // The query of a list reads on until its page is full, so store enough events to fill a page.
   await consume(100);
   const recent = new Date(system.clock.now() + 1).toISOString();
-  /**
-   * @param polls the requests of one minute, by path. `RECENT` in a path stands for a time some
-   * seconds ago.
-   */
+  /** @param polls the requests of one minute, as in `POLLS` */
   const measurePolls = async (name: string, polls: Readonly<Record<string, number>>) => {
     const total = createEmptyCounts();
     for (const [path, times] of Object.entries(polls)) {

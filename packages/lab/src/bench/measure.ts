@@ -1,4 +1,4 @@
-// What all benchmarks share. A "contestant" is one of the handlers that they compare.
+// What all benchmarks share.
 import type { QueueRecord } from "@todoke/core/messages/message";
 import type { Worker } from "@todoke/local/lambda/lambda";
 

@@ -28,7 +28,6 @@ export async function measureNotificationCosts(folder: string): Promise<ResultTa
       const outcome = await system.consumer.pool.invoke({ Records: [record] });
       if (outcome.kind !== "returned") throw new Error(`The consumer ${outcome.kind}`);
     };
-    // Counts one run, without the calls to the Ops table.
     const { writeUnits } = await countCalls(system, consume, 1, createEmptyCounts(), isOnOps);
     figures.push({ name: `${bytes} bytes`, writeUnits });
   }

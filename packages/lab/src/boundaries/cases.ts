@@ -6,10 +6,7 @@ import type { Case } from "./run.ts";
 export const ARTICLE =
   "「再試行で二重処理しない？SQLiteで停止位置を変えた7つの実験」 (PASS QUEST, 2026-09-26)";
 
-/**
- * Each case delivers one event to several workers. For each worker, `ends` says how it ends.
- * `expected` has the counts after that: receipts, effects, and lines written outside the database.
- */
+/** Each case delivers one event to several workers. */
 export const cases: readonly Case[] = [
   {
     name: "A-no-dedup",

@@ -48,7 +48,6 @@ interface Worker {
   readonly ended: Promise<string>;
 }
 
-/** The observed results of a case. */
 export interface CaseRecord {
   readonly name: string;
   readonly counts: readonly Counts[];

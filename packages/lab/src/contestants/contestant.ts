@@ -2,8 +2,8 @@ import { DynamoDBClient, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { PublishCommand, SNSClient } from "@aws-sdk/client-sns";
 import type { QueueRecord } from "@todoke/core/messages/message";
 
-// A "contestant" is a handler that the lab tests or measures. The contestants other than Todoke
-// share this code. They read the same messages, make the same write and publish the event's id.
+// The contestants other than Todoke share this code. They read the same messages, make the same
+// write and publish the event's id.
 
 export const dynamodb = new DynamoDBClient();
 export const sns = new SNSClient();

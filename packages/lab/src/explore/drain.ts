@@ -31,7 +31,6 @@ const ROUNDS_FOR_COMMIT = Math.ceil(limits.defaultWaitSeconds / limits.visibilit
 export async function drain(world: World): Promise<void> {
   world.log("world", () => "recovers: no more faults, crashes or delays");
   world.down.clear();
-  // `refused` holds the events whose notifications the simulated SNS refuses.
   for (const [eventId, refusal] of world.refused) {
     // A permanent refusal stays until the row is stopped, and `sweepAll` then removes it. On FIFO
     // it is removed now, because it would block its group, by design.
@@ -60,8 +59,8 @@ async function resumeSweeper(world: World): Promise<void> {
 }
 
 /**
- * Runs the consumer in rounds until the queue is empty. The valid events get `roundsForValid`
- * rounds, and the events that crash the consumer get more.
+ * Runs the consumer in rounds until the queue is empty. The events that crash the consumer get more
+ * rounds than the valid ones.
  */
 async function deliverAll(world: World): Promise<void> {
   const events = world.queue.messages.flatMap((message) => message.events);

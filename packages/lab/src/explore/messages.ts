@@ -92,7 +92,6 @@ export const toRawMessage = (
   events,
 });
 
-/** A message whose body is the payload. */
 export const toMessage = (payload: Payload, expected?: Expectation): NewMessage =>
   toRawMessage(payload, toSentEvent(payload, expected));
 

@@ -26,12 +26,7 @@ const SNS_CODES: Readonly<Record<SnsRefusal, string>> = {
   request: "InvalidParameter",
 };
 
-/**
- * Answers one call to SNS.
- *
- * @param response what the explorer has chosen for this call. `partial` fails one entry of the
- * batch.
- */
+/** Answers one call to SNS, with the response that the explorer has chosen for it. */
 export function callSns(judge: Judge, command: unknown, by: Process, response: Response): unknown {
   const { notifications, refused, topicMaxBytes } = judge.state;
   if (command instanceof GetTopicAttributesCommand)
@@ -47,8 +42,6 @@ export function callSns(judge: Judge, command: unknown, by: Process, response: R
     recording.refusals += 1;
     recording.isRefusedPermanently ||= code === SNS_CODES.permanent;
   };
-  // `refused` says how SNS refuses each event. `request` fails the whole request, and names no
-  // entry.
   if (entries.some(({ eventId }) => refused.get(eventId) === "request")) {
     if (entries.length === 1) countRefusal(entries[0]?.eventId ?? "", SNS_CODES.request);
     const message = "Invalid parameter: Message attribute value";
@@ -136,7 +129,7 @@ function sendEvent(
     MessageGroupId: group,
     MessageDeduplicationId: deduplicationId,
   } = entry;
-  // `eventOf` knows the event of a producer. Any other sender is the subscriber.
+  // A sender that is not a producer is the subscriber.
   const event = judge.eventOf(by) ?? readLabelEvent(judge, body);
   return target.send({ body, group, deduplicationId, events: [event] }, judge.state.now).id;
 }

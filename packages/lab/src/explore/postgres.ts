@@ -1,6 +1,4 @@
-// The explorer's simulated Postgres. `send` with `tx` inserts a row in the producer's transaction,
-// and names it in the message's "stamp". The consumer looks for that row to learn whether the
-// transaction has committed.
+// The explorer's simulated Postgres.
 import { type Clock, isoTime } from "@todoke/core/base/time";
 import type { TransactionState } from "@todoke/core/consumer/result";
 import type { StampOrigin } from "@todoke/core/messages/stamp";

@@ -1,5 +1,4 @@
-// Random scenarios for the explorer. A scenario has messages, and a list of "turns" such as a
-// delivery or a sweep.
+// Random scenarios for the explorer.
 import type { Random } from "@todoke/core/base/time";
 import { EMPTY_KEY, type Payload } from "../domain.ts";
 import { CRASHING, startImport, startJobs, startMigration, startOperator } from "./actors.ts";
@@ -138,8 +137,6 @@ function createRandomTurns(
       return [deliverOnly(1, 3, 5), deliverOnly(2, 4, 6)];
     if (chance < 0.2 && theme === "sales" && !fifo && random() < 0.5)
       return [startTogether(deliverOnly(1, 3, 5, 7), deliverOnly(2, 4, 6, 8))];
-    // `notify` delivers a notification to the subscriber. For a parcel, the handler buys a label
-    // and sends an event.
     if (chance > 0.3 && chance < 0.6 && hasParcel) return [notify(pickOptions())];
     if (chance < 0.36)
       return [deliver(pickOptions(), ({ sequence }) => fifo || sequence !== omittedSequence)];

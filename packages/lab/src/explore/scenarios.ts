@@ -1,10 +1,5 @@
-// The explorer's fixed scenarios, grouped by subject. Each has messages, and a list of "turns" such
-// as a delivery or a sweep (see `turns.ts`). The explorer plays each scenario with crashes and
-// faults at every step.
-//
-// The events are those of ../domain.ts. `notify` delivers a notification to the subscriber, and
-// `operate` is an operator's action. `expire(35)` lets 35 days pass, and deletes the expired rows.
-// The version `next` builds different notifications.
+// The explorer's fixed scenarios, grouped by subject. The explorer plays each scenario with crashes
+// and faults at every step. The events are those of ../domain.ts, and the turns those of turns.ts.
 import { EMPTY_KEY } from "../domain.ts";
 import { CRASHING, startImport, startJobs, startMigration } from "./actors.ts";
 import {
@@ -483,8 +478,7 @@ const merging = {
   },
 } satisfies Record<string, Scenario>;
 
-// Notifications and follow-ups that carry a result: of Postgres, of `load`, or of `remember`. For a
-// parcel, the subscriber buys a label from a simulated shop.
+// Notifications and follow-ups that carry a result: of Postgres, of `load`, or of `remember`.
 const results = {
   "generated number": {
     messages: toMessages(buildOrderPlaced("e1"), buildOrderPlaced("e2", { isSilent: true })),

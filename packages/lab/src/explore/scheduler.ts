@@ -81,8 +81,7 @@ export class Scheduler {
   /** @param share this call's part of all waiting calls, from 0 to 1. It scales the weights. */
   #surprises(call: Call, share: number): Option[] {
     const { store, now } = this.#world;
-    // A lag is the number of changes that a read of an index misses. The first lag is 0: the normal
-    // answer.
+    // The first lag is 0: the normal answer.
     const lags = call.service === "dynamodb" ? store.distinctLags(call.command, now).slice(1) : [];
     const stale = lags.map((lag): Response => ({ kind: "stale", lag }));
     const staleOrConflicting = [...stale, ...this.#conflicts(call)];
@@ -92,8 +91,6 @@ export class Scheduler {
     const faults = this.#left.faults > 0 ? listFaults(call) : [];
     options.push(...faults.map((fault) => this.#answer(call, fault, (20 * share) / faults.length)));
     if (this.#left.crashes > 0 && call.service !== "sleep") {
-      // If the call `arrives`, the service still executes it, and the process dies before the
-      // answer.
       const crash = (arrives: boolean): Option => ({
         weight: 3 * share,
         run: () => {

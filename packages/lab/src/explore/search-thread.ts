@@ -12,8 +12,8 @@ import {
 import { prepareSimulation } from "./world.ts";
 
 /**
- * One search. `until` is its deadline in epoch milliseconds. `surprises` limits how many steps of a
- * history differ from the normal order, such as a crash or a failed call.
+ * One search. `until` is its deadline in epoch milliseconds. `surprises` is the most that a history
+ * may have.
  */
 export type Task = { readonly until: number } & (
   | { readonly scenario: ScenarioName; readonly surprises: number }

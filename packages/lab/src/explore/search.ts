@@ -18,8 +18,7 @@ export interface History {
 }
 
 /**
- * Plays one history. Then `drain` ends all faults, lets the system finish its work, and checks that
- * none is left.
+ * Plays one history, and then drains it.
  *
  * @param choose overrides the history's choices if it returns a number
  */

@@ -147,6 +147,7 @@ export class State {
   readonly queue: Queue;
   readonly deadLetterQueue: Queue;
   readonly notifications: Notification[] = [];
+  /** The events whose notifications SNS refuses, by event id. */
   readonly refused: Map<string, SnsRefusal>;
   readonly topicMaxBytes: number;
   /** Epoch milliseconds. */

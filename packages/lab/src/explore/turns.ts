@@ -83,10 +83,7 @@ export const notify =
     if (latest) await startSubscriber(world, latest.eventId, options);
   };
 
-/**
- * Starts two processes at once. A race between them then takes only one surprise (one step that
- * differs from the normal order).
- */
+/** Starts two processes at once. A race between them then takes only one surprise. */
 export const startTogether =
   (first: Turn, second: Turn): Turn =>
   async (world) => {

@@ -144,8 +144,7 @@ export class World extends State {
     timeoutMilliseconds: number = limits.callTimeoutMilliseconds,
   ): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      // `isCrashing`: the process has read a message that crashes it. Its calls are dropped, and
-      // `#settle` kills it.
+      // `#settle` kills a crashing process.
       if (process.state !== "running" || process.isCrashing) return;
       const until = this.now + timeoutMilliseconds;
       process.calls.push({ process, service, command, until, resolve, reject, isUnderWay: false });
@@ -298,8 +297,7 @@ export class World extends State {
     process.state = "ended";
     process.endedAt = this.step;
     this.log(process.name, () => (error === undefined ? "ends" : `throws ${String(error)}`));
-    // The sweeper throws after a fault, so that its alarm fires. `lastFaultAt` is 0 if no call has
-    // failed.
+    // The sweeper throws after a fault, so that its alarm fires.
     if (error === undefined || (process.kind === "sweeper" && process.lastFaultAt > 0)) return;
     this.judge.violate("isolation", `${process.name} throws ${String(error)}`);
   }
@@ -308,9 +306,6 @@ export class World extends State {
   #kill(process: Process, describe: () => string): void {
     process.state = "killed";
     process.endedAt = this.step;
-    // For the judge: `lastFaultAt` is the number of the last failed call, and a kill counts as
-    // later than all calls. A kill also counts as a storage fault, unless a message has crashed the
-    // process.
     process.lastFaultAt = Number.POSITIVE_INFINITY;
     process.hadStorageFault ||= !process.isCrashing;
     process.calls.length = 0;

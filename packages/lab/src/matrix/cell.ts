@@ -1,6 +1,5 @@
-// Runs one "cell" of the crash matrix: one system on one kind of queue, interrupted at one point by
-// one fault. A point is the request or the response of one call. Its `task` is the work that is
-// interrupted, such as a batch or a sweep, and its `step` is the kind of call.
+// Runs one cell of the crash matrix: one system on one kind of queue, interrupted at one point by
+// one fault.
 //
 // Each test event raises a counter row of its own by 1, so a total above 1 shows a second write. In
 // some systems the row also gets a number, which the event's notification repeats. Some subscribers
@@ -78,7 +77,7 @@ export async function runCell(cell: Cell, deployment: Deployment): Promise<CellR
 async function prepare(run: CellRun): Promise<void> {
   const { task, step } = run.cell.point;
   // Tasks that end with a redrive start with valid events in the dead-letter queue, as if SQS had
-  // moved them there. The second argument of `send` is what each event adds to its counter.
+  // moved them there.
   const isMovedBySqs = FINAL_STATUS[task] === "resolved";
   await run.send(isMovedBySqs ? "deadLetters" : "events", hasValidEvents(run.cell) ? 1 : "invalid");
   // A sweep needs pending rows, so publishing fails during the preparation. For the other tasks,
@@ -97,7 +96,7 @@ async function prepare(run: CellRun): Promise<void> {
       ja: "レシートなし（バージョン 0.1 と同じ状態）",
     });
   }
-  // In minutes. The migration runs once an hour, and 15 are longer than a sweep's lease and grace
+  // The migration runs once an hour, and 15 minutes are longer than a sweep's lease and grace
   // period.
   if (tasks[task].actor === "sweeper") run.letTimePass(task === "migration" ? 60 : 15);
 }
@@ -254,7 +253,6 @@ async function countEvents(run: CellRun): Promise<Counts> {
     sameNumber: countWhere(
       (id) => countWhere((other) => getRowNumber(other) === getRowNumber(id)) > 1,
     ),
-    // `passedOn` has the number in each notification or follow-up that AWS has accepted.
     wrongNumber: countWhere((id) =>
       (deployment.passedOn.get(id) ?? []).some((passedNumber) => passedNumber !== getRowNumber(id)),
     ),
@@ -267,8 +265,8 @@ async function countEvents(run: CellRun): Promise<Counts> {
 const BETWEEN_PUBLISH_AND_MARK = /(after-publish|-next|before-mark)$/;
 
 /**
- * Every system must avoid losses and ghosts (notifications published before their commit). Only
- * Todoke and the hand-written pattern (the system `published`) guarantee one effect.
+ * Every system must avoid losses and ghosts. Only Todoke and the hand-written pattern guarantee one
+ * effect.
  */
 function listBrokenGuarantees({ system, point, fault }: Cell, counts: Counts): readonly string[] {
   const guaranteesOneEffect = system.isTodoke || system.key === "published";

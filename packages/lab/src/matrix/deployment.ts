@@ -1,6 +1,5 @@
 // Starts what the crash matrix needs to test one system: local engines, proxies that can interrupt
-// each call, and real processes. A "cell" is one experiment of the matrix. The "shop" is an outside
-// service from which a subscriber buys shipping labels.
+// each call, and real processes.
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";

@@ -17,7 +17,7 @@ export const tasks = {
 } as const;
 export type Task = keyof typeof tasks;
 
-/** Where a process is interrupted. */
+/** Where a process is interrupted: the request or the response of one call. */
 export interface Point {
   readonly key: string;
   readonly task: Task;

@@ -31,10 +31,7 @@ export const ANSWER = "answer to SQS";
 
 let cellNumber = 0;
 
-/**
- * The actions of one cell (an experiment of the crash matrix) on its deployment, and their
- * timeline.
- */
+/** The actions of one cell on its deployment, and their timeline. */
 export class CellRun {
   readonly cell: Cell;
   readonly deployment: Deployment;

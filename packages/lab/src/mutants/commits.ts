@@ -19,11 +19,7 @@ const treatOpenAs = (wrong: TransactionState): Decorators => ({
   }),
 });
 
-/**
- * Planted bugs in `send` with `tx`. The "stamp" of a message names a row that the producer's
- * transaction has inserted. Each bug has a name, the guarantee that it breaks, the scenario in
- * which the explorer searches for it, and its decorators.
- */
+/** Planted bugs in `send` with `tx`. */
 export const commitBugs: readonly Bug[] = [
   defineBug("does not check the producer's commit", GUARANTEE, "rolled back", {
     database: () => ({

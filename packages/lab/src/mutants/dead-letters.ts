@@ -15,10 +15,7 @@ const mapPuts = (change: (item: Item, system: System) => Item | false): Decorato
       : item,
   );
 
-/**
- * Planted bugs in storing and redriving dead letters, and in counting crashes. Each has a name, the
- * guarantee that it breaks, the scenario that finds it, and its decorators.
- */
+/** Planted bugs in storing and redriving dead letters, and in counting crashes. */
 export const deadLetterBugs: readonly Bug[] = [
   defineBug(
     "stores a redelivered dead letter twice",

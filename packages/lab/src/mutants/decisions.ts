@@ -9,13 +9,7 @@ const keepGuards = (isKept: (guard: Guard) => boolean): Decorators => ({
   }),
 });
 
-/**
- * Planted bugs in `load`, in `NotYet`, and in events without a notification. A "guard" is the
- * condition that a row is still as `load` has read it.
- *
- * Each bug has a name, the guarantee that it breaks, the scenario that finds it, and its
- * decorators.
- */
+/** Planted bugs in `load`, in `NotYet`, and in events without a notification. */
 export const decisionBugs: readonly Bug[] = [
   defineBug(
     "commits without its guards",

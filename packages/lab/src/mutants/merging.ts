@@ -12,10 +12,7 @@ function keepLastAmount(write: PlannedWrite): PlannedWrite {
   return { ...write, mergeable: { ...write.mergeable, operands } };
 }
 
-/**
- * Planted bugs in merging the updates of one row. Each has its name, the guarantee that it breaks,
- * the scenario in which the explorer searches for it, and its decorators.
- */
+/** Planted bugs in merging the updates of one row. */
 export const mergingBugs: readonly Bug[] = [
   defineBug(
     "adds only the last amount of a merged update",

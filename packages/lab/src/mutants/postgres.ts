@@ -72,11 +72,7 @@ const skipExisting: Decorators = {
   },
 };
 
-/**
- * Planted bugs in recording events whose business rows are in Postgres. Each has a name, the
- * guarantee that it breaks, the scenario in which the explorer searches for it, and the decorators
- * that plant it.
- */
+/** Planted bugs in recording events whose business rows are in Postgres. */
 export const postgresBugs: readonly Bug[] = [
   // After a crash between the two commits, only Postgres knows the event. It must still be published.
   defineBug("skips every event whose Postgres receipt exists", "no loss", "postgres", skipExisting),

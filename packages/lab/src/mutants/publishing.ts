@@ -15,10 +15,7 @@ const mapStatements = (change: (real: BatchStatementRequest) => Partial<BatchSta
 const omitRow = (kind: string) =>
   mapItems((item) => (item.Put?.Item?.kind?.S === kind ? [] : item));
 
-/**
- * Planted bugs in publishing: by the consumer, the sweeper or an operator. Each has its name, the
- * guarantee that it breaks, the scenario in which the explorer searches for it, and its decorators.
- */
+/** Planted bugs in publishing: by the consumer, the sweeper or an operator. */
 export const publishingBugs: readonly Bug[] = [
   defineBug(
     "marks without a condition",

@@ -19,10 +19,7 @@ const isConflict = (error: unknown): error is TransactionCanceledException =>
 /** Rounds large numbers, as `JSON.parse` does. */
 const roundNumbers = (json: string) => json.replace(/\d{16,}/g, (digits) => String(Number(digits)));
 
-/**
- * Planted bugs in recording events and their receipts. Each has a name, the guarantee that it
- * breaks, the scenario in which the explorer searches for it, and the decorators that plant it.
- */
+/** Planted bugs in recording events and their receipts. */
 export const recordingBugs: readonly Bug[] = [
   defineBug("publishes before the commit", "no ghosts", "created", {
     recorder: (real, system) => ({

@@ -6,10 +6,7 @@ import { type Bug, defineBug } from "./bug.ts";
 const onUpdate = intercept("dynamodb", UpdateItemCommand);
 const onSend = intercept("sqs", SendMessageBatchCommand);
 
-/**
- * Planted bugs in a subscriber's `remember` and `send`. Each has a name, the guarantee that it
- * breaks, the explorer's scenario that must find it, and the decorator that plants it.
- */
+/** Planted bugs in a subscriber's `remember` and `send`. */
 export const subscriberBugs: readonly Bug[] = [
   defineBug(
     "erases the remembered result with a new claim",

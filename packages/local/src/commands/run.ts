@@ -332,7 +332,6 @@ async function showCounts(components: readonly System[]): Promise<void> {
   }
 }
 
-/** Resolves when a signal ends the run. */
 const waitForInterrupt = (): Promise<undefined> =>
   new Promise((resolve) => {
     ending.signal.addEventListener("abort", () => resolve(undefined));

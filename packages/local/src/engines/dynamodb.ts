@@ -123,8 +123,6 @@ export async function startDynamoDb(
   if (plan.kind === "external") {
     return { kind: "external", url: plan.url, pid: undefined, stop: async () => {} };
   }
-  // A "hidden" address is a random loopback address, which a web page cannot guess: see
-  // `freeAddress`.
   let isHidden = plan.kind === "dynoxide";
   let address = await freeAddress(isHidden);
   if (directory !== undefined) await mkdir(directory, { recursive: true });
@@ -189,6 +187,8 @@ interface Address {
  * dynoxide answers requests from any web page and has no option to refuse them. It therefore
  * listens on a random one of 2^24 loopback addresses, which a page cannot guess, and clients use
  * the gateway. macOS has only 127.0.0.1, where a page that tries all ports can find it.
+ *
+ * @param hidden whether to use such a random address
  */
 export async function freeAddress(hidden: boolean): Promise<Address> {
   const host = hidden

@@ -53,7 +53,7 @@ export async function startMessaging(options: MessagingOptions) {
     .finally(() => clients.destroy());
   return {
     ...messaging,
-    /** In the order of the option `others`. */
+    /** The queues of the components after the first, in the order of the option `others`. */
     others,
     /** The names of all queues, also of those that only earlier runs have used. */
     queueNames: (): string[] => [...stores.sqsStore.allQueues()].map(({ name }) => name),

@@ -89,8 +89,7 @@ export interface Rule {
 export type Faults = ReturnType<typeof createFaults>;
 
 /**
- * Injects faults into the calls that pass the gateway, which stands between the clients and the
- * local engines.
+ * Injects faults into the calls that pass the gateway.
  *
  * @param random numbers in [0, 1) for rules with a probability: seeded, so that a run can be
  * repeated. It is called only for calls that match such a rule.

@@ -51,10 +51,7 @@ export type CallerFilter = string | ((caller: string) => boolean);
 export const includesCaller = (filter: CallerFilter | undefined, caller: string): boolean =>
   typeof filter === "function" ? filter(caller) : filter === undefined || filter === caller;
 
-/**
- * The app's routes (its functions with a URL) post their metric lines here. On AWS, CloudWatch
- * finds them in the log.
- */
+/** The app's routes post their metric lines here. On AWS, CloudWatch finds them in the log. */
 export const METRICS_PATH = "/metrics";
 
 export interface GatewayOptions {

@@ -41,7 +41,6 @@ export interface AwsResponse {
   readonly body: Buffer;
 }
 
-/** Finds the service and the operation from a request's headers and body. */
 export function recogniseCall(
   target: string | undefined,
   contentType: string | undefined,

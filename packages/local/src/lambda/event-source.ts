@@ -215,6 +215,7 @@ export function startEventSource(options: EventSourceOptions) {
 
   return {
     pool,
+    /** The number of running batches. */
     get underWay() {
       return batches.size;
     },
@@ -325,7 +326,7 @@ async function deleteMessages(
     let Entries = toEntries(slice);
     for (let attempt = 1; Entries.length > 0; attempt += 1) {
       const command = new DeleteMessageBatchCommand({ QueueUrl: queueUrl, Entries });
-      // If the whole call fails, `response` is the error's text, and all entries are tried again.
+      // If the whole call fails, all entries are tried again.
       const response = await sqs.send(command).catch((error: unknown) => String(error));
       const failed = typeof response === "string" ? [] : (response.Failed ?? []);
       const retryIds = failed.filter(({ SenderFault }) => !SenderFault).map(({ Id }) => Id);

@@ -61,7 +61,6 @@ interface FunctionsOptions {
 
 export type Functions = ReturnType<typeof createFunctions>;
 
-/** The processes of the app's functions. */
 export function createFunctions(options: FunctionsOptions) {
   const { app, aws, links, clock, onDeployed, onLog, onProblem } = options;
   let { bundles } = options;

@@ -420,8 +420,6 @@ export function createPool(options: PoolOptions) {
       idle.delete(worker);
       return release(worker);
     }
-    // Start none if enough are starting already, or the pool is full. Direct invocations may use
-    // the spare places.
     if (
       startsInProgress >= waitingCallers.size ||
       workers.size >= size + Math.min(spare, directInvocations.size)

@@ -214,8 +214,6 @@ async function startFunctions(
         batchSize,
         batchWindowSeconds: limits.batchWindowSeconds,
         redeliverySeconds: settings.redeliverySeconds,
-        // With `quickRetries`, a pause that the function has set itself is kept, and not replaced
-        // by `redeliverySeconds`.
         hasOwnPause: ({ receiptHandle }) =>
           settings.quickRetries &&
           messaging.findHidden(queue, receiptHandle)?.changedSeconds() !== undefined,
@@ -233,11 +231,10 @@ async function startFunctions(
             stoppedChains.stop(messages, retries.maxAttempts, name, chain);
           },
         },
-        // Converts a message's sent time from SQS's clock to the functions' clock, which the
-        // sandbox can move ahead. A move while the message waits must not count as latency, so the
-        // sent time gets the whole offset. On a subscriber's standard queue, it gets only the
-        // offset from the time of sending. There, only the sent time shows the age of a retrying
-        // notification, which would otherwise look missed.
+        // A move of the clock while the message waits must not count as latency, so the sent time
+        // gets the whole offset. On a subscriber's standard queue, it gets only the offset from the
+        // time of sending. There, only the sent time shows the age of a retrying notification,
+        // which would otherwise look missed.
         toFunctionTime: (sentAt) =>
           isConsumer || component.fifo ? sentAt + clock.aheadMilliseconds : clock.timeOf(sentAt),
         startPaused: isConsumer && lambdaApi.isPaused,
@@ -263,11 +260,10 @@ async function startFunctions(
       },
       retries,
       variables.subscriber(name, retries),
-      // Runs before failed messages are redelivered. A message can fail because another delivery of
-      // its notification has the claim. A redelivery while that claim lasts would use up an
-      // attempt, so this waits for the running batches. An invocation that has not returned may
-      // have left its claims behind. So in that case, this also releases the claims that no process
-      // owns.
+      // A message can fail because another delivery of its notification has the claim. A redelivery
+      // while that claim lasts would use up an attempt, so this waits for the running batches. An
+      // invocation that has not returned may have left its claims behind. So in that case, this
+      // also releases the claims that no process owns.
       ({ kind }, runningHaveEnded) =>
         kind === "returned"
           ? runningHaveEnded()

@@ -10,8 +10,7 @@ import type { Message } from "../base/app.ts";
 import type { System } from "./system.ts";
 
 /**
- * Sends the messages. On FIFO each gets its own deduplication id, so that duplicates reach the
- * consumer.
+ * On FIFO each message gets its own deduplication id, so that duplicates reach the consumer.
  *
  * @throws Error if SQS refuses one
  */

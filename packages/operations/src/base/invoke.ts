@@ -60,7 +60,7 @@ export async function sendProbe(
   const second = await invoke(event).catch(() => first);
   if (second.kind === "answered" || isLambdaRuntimeError(second.error)) return second;
   // The other form has a record if the first had none, and the reverse. With `never`, it is not a
-  // batch at all. `remember` makes the consumer store which form has reached it.
+  // batch at all.
   const otherEvent =
     withRecord === "never"
       ? { todokeProbe: probe }

@@ -1,5 +1,4 @@
-// The API's schemas for a chain: an event, the events that caused it, and the follow-up events that
-// it caused.
+// The API's schemas for a chain of events.
 import { z } from "@hono/zod-openapi";
 import { Instant, Whole } from "./common.ts";
 import { EventState } from "./events.ts";

@@ -1,5 +1,4 @@
-// The schemas that several routes of the API share. visibility.ts explains `markPublic` and
-// `markPayload`.
+// The schemas that several routes of the API share.
 import { z } from "@hono/zod-openapi";
 import { roles } from "./caller.ts";
 import { markPayload, markPublic, PublicText, type Siblings } from "./visibility.ts";

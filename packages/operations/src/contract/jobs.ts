@@ -1,5 +1,4 @@
-// The API's schemas for jobs. A job applies one manual action, such as a redrive, to many events or
-// dead letters at a limited rate.
+// The API's schemas for jobs.
 import { z } from "@hono/zod-openapi";
 import { asObject } from "@todoke/core/base/object";
 import { resolutions } from "@todoke/core/dead-letters/row";

@@ -1,5 +1,4 @@
-// The API's schemas for marking lost work as fixed. "Lost work" is a cause on the overview: the
-// consumer or a subscriber has given a warning that means lost or doubled work.
+// The API's schemas for marking lost work as fixed.
 import { z } from "@hono/zod-openapi";
 import { Reason, Time } from "./common.ts";
 

@@ -1,5 +1,4 @@
-// The API's schemas for a replay, which sends recorded events to one subscriber's queue, and for a
-// rerun, which also runs the handler again for events that it has handled.
+// The API's schemas for replays and reruns.
 import { z } from "@hono/zod-openapi";
 import { EventId, Instant, nextCursor, PageQuery, Whole } from "./common.ts";
 import { EventFilter } from "./events.ts";

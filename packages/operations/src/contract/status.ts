@@ -188,13 +188,8 @@ const AWS_SOURCES: readonly unknown[] = ["lambda", "dynamodb", "dead_letters", "
 const causeRows: ReadonlyMap<unknown, CauseRow> = new Map(Object.entries(causeTable));
 
 /**
- * Shortens a cause's error to what viewers may see. The cause's row in `causeTable` can say what
- * kind of error it has:
- * - `payload`: they get nothing.
- * - `load`: they get the app's function that failed, and the error's class.
- * - `aws`, or a `source` in `AWS_SOURCES`: they get the error without AWS's message.
- *
- * Any other error can quote a payload, so they get only its class.
+ * Shortens a cause's error to what viewers may see: see {@link CauseRow.error}. An error of no
+ * known kind can quote a payload, so they get only its class.
  */
 const shortenCauseError: Shorten = (error, siblings) => {
   const { code, source } = siblings;

@@ -112,7 +112,6 @@ export async function readGroups(
   };
 }
 
-/** One page of groups, the largest first. */
 export async function listDeadLetterGroups(
   { kind, from, to, limit, cursor }: c.DeadLetterGroupQuery,
   cache: Cache,

@@ -67,18 +67,14 @@ export interface QueueFindings {
   readonly sent: Set<string | undefined>;
 }
 
-/**
- * A message of this component, with its row. Its `failure` is what it adds to that row, and
- * `failure.id` is the row's id.
- */
+/** A message of this component, with its row. */
 interface Copy extends OwnMessage {
   readonly row: DeadLetterRow;
 }
 
 /**
  * Whether a copy stays in the queue. A redrive (the job's outcome `moved`) removes the copy. If the
- * event fails again, there is a new copy. Only that of the latest failure stays: `sourceMessageId`
- * is the message that failed, and the row has the latest one as `last_message_id`.
+ * event fails again, there is a new copy. Only that of the latest failure stays.
  */
 const shouldStay = ({ row, failure }: Copy): boolean =>
   row.status === "open" &&

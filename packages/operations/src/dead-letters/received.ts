@@ -1,7 +1,6 @@
 // Turns the messages that queue.ts receives from a dead-letter queue into failures that can be
 // stored as rows. It decides for each message whether it is this component's, and whether its row
-// exists. A "label" is the attribute that Todoke adds to such a message. It names the message's
-// row.
+// exists.
 import type { Message } from "@aws-sdk/client-sqs";
 import {
   type ErrorFacts,
@@ -39,6 +38,7 @@ import { toEarlierAttempt } from "../contract/error-facts.ts";
 /** A message in the dead-letter queue or the undelivered queue that belongs to this component. */
 export interface OwnMessage {
   readonly message: Message;
+  /** What the message adds to its row. Its `id` is the row's id. */
   readonly failure: FailedMessage;
   /** The message's failure is already stored, so the message is only the copy of that row. */
   readonly isCopy: boolean;
@@ -140,8 +140,6 @@ export function classifyDeadLetterMessage(
 ): keyof typeof CASES | "foreign" {
   const label = parseLabel(message);
   const movedFrom = message.Attributes?.DeadLetterQueueSourceArn?.split(":").at(-1);
-  // `store_in` names a table to which the consumer may not write. That table's sweeper stores the
-  // row.
   const isLeftToSweeper = label?.store_in === tables.TodokeDeadLetters;
 
   if (movedFrom !== undefined) {

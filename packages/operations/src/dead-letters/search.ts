@@ -22,7 +22,7 @@ import type * as c from "../contract.ts";
 import { BODY_BATCH, loadViewsWithBodies } from "./bodies.ts";
 import { loadDeadLetterViews } from "./view.ts";
 
-/** A row's `position` is its sort key in the index by time. This text sorts after every position. */
+/** Sorts after the `position` of every row. */
 const NEWEST = "~";
 /** The first step is short, so that the newest hits appear at once. */
 const FIRST_ROWS_PER_PARTITION = 200;
@@ -39,8 +39,8 @@ export async function readDeadLettersOfEvent(
 ): Promise<c.DeadLetter[]> {
   const rows = await queryByEvent(eventId, MAX_ROWS_OF_EVENT, context);
   const isOperator = hasRole(caller, "operator");
-  // `event_id_guessed`: the row's event id was taken from the body. Viewers must not read bodies,
-  // and a match would confirm a viewer's guess about the payload.
+  // Viewers must not read bodies, and a match on an id from a body would confirm a viewer's guess
+  // about the payload.
   const visible = rows.filter((row) => isOperator || !row.event_id_guessed);
   return loadViewsWithBodies(visible, bodies && isOperator ? MAX_BODY_BYTES_OF_EVENT : 0, context);
 }

@@ -35,8 +35,6 @@ export async function countUnreadMessages(
   // The import receives a message before it stores the row.
   const depth = waiting + in_flight;
   if (depth === 0) return NONE_QUEUED;
-  // `left`: the messages that the last import has left in the queue. `removed`: those that it has
-  // deleted.
   const { left = 0, left_at, removed = 0 } = await readLastImport(kind, context);
   // Right after an import, SQS's count may still include the messages that the import removed. That
   // is not assumed for undelivered notifications: those that were sent again can be back within
@@ -54,8 +52,7 @@ export async function isImported(
 ): Promise<boolean> {
   const { depth, unread, importedAt = 0 } = await countUnreadMessages(kind, context);
   if (depth === 0) return true;
-  // `next_at` is when the sweeper must read the queue again. After an import that has run out of
-  // time, that is at once.
+  // After an import that has run out of time, the next one is due at once.
   const { next_at = 0 } = await readLastImport(kind, context);
   return next_at > at && (unread === 0 || importedAt >= at);
 }

@@ -48,7 +48,6 @@ export async function eraseItems(
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       const entry = createAuditEntry(action, { name, reason }, context);
       const plan = await planErasure({ item, find, entry, timeLeft }, context);
-      // A text is the outcome for an item that is not erased now, such as "not_found".
       if (typeof plan === "string") return plan;
       try {
         await commitAction(plan, timeLeft, context);

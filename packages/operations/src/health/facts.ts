@@ -57,7 +57,7 @@ export interface Facts extends FirstFacts {
   readonly newestRows: readonly NewestRow[];
   /** The end of the last period that has counters. Read only if `minutes` has no event. */
   readonly countedUntil: number | undefined;
-  /** Read only if all events of the last minutes were ignored. */
+  /** Read only if all recent events since the deploy were ignored. */
   readonly aroundDeploy: AroundDeploy | undefined;
   /**
    * The subscribers whose missed notifications were just sent again, and for which the sweeper's

@@ -7,6 +7,7 @@ import type { Subscription } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
 
+/** What a subscriber would do with a notification now, by its receipts and its handlers. */
 export type Reaction = Extract<
   c.SubscriberForecast,
   "gets" | "unchecked" | "handled" | "no_handler"
@@ -28,10 +29,9 @@ export async function readSubscriberReactions(
   const distinct = new Map(events.map((event) => [toEventNameKey(event), event]));
   const receipts = (await readReceipts?.([...distinct.values()])) ?? [];
   const handled = new Set(receipts.map(({ event }) => toEventNameKey(event)));
-  // `report` has each `name` under which the subscriber has stored receipts. An event counts as
-  // handled only with a receipt under all of them. But after a change of `name`, a receipt under
-  // the new name alone makes the subscriber skip the event. So `gets` is certain only with one
-  // name.
+  // An event counts as handled only with a receipt under each name that the subscriber has used.
+  // But after a change of `name`, a receipt under the new name alone makes the subscriber skip the
+  // event. So `gets` is certain only with one name.
   const isCertain =
     readReceipts && new Set(parseStoredNames(report).map(({ name }) => name)).size === 1;
   return (event) => {

@@ -31,8 +31,6 @@ export async function findFormerSubscribers(
   context: OperationsContext,
 ): Promise<Former[]> {
   if (rows.length === 0) return [];
-  // A report is the row in which a subscriber stores its names, its handlers and when it last ran.
-  // Its id is the ARN of the subscriber's queue.
   const reports = await listSubscriberReports(context);
   const deployed = subscriptions.flatMap((subscription) =>
     subscription.own

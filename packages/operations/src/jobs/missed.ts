@@ -55,8 +55,6 @@ export async function saveMissedResults(
     if (row === undefined || row.kind !== (kind ?? row.kind)) {
       return [{ message_id, row: undefined }];
     }
-    // The row is missed if it has left the status that the action applies to, and not through this
-    // job.
     return row.status === status || wasTakenBy(worker.job.id, row) ? [] : [{ message_id, row }];
   });
   return saveNewResults(missed, request, worker);

@@ -32,15 +32,13 @@ import { buildFilterAsSeen } from "./selection.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
 // The preview of a job that sends notifications again: which events the job would send, and what
-// each subscriber would do with them. The preview only reads. A "reaction" is what a subscriber
-// would do with a notification that reached it now, by its receipts and its handlers.
+// each subscriber would do with them. The preview only reads.
 //
 // One request is one step: it reads a few pages of the selection, makes a forecast for each event
 // or undelivered notification, and returns the counts of equal forecasts with a cursor for the next
 // step.
 //
-// The preview also warns of former subscribers: those that have handled an event and no longer have
-// the handler. If the handler has moved, its new subscriber would do that work again.
+// The preview also warns of former subscribers: see former-subscribers.ts.
 
 type ResendRequest = Extract<c.JobPreviewBody, { letters: unknown }>;
 type EventsRequest = Exclude<c.JobPreviewBody, ResendRequest>;
@@ -219,7 +217,6 @@ async function readEvents(request: EventsRequest, position: Position, context: O
     Date.parse(at),
     context,
   );
-  // `wasCounted` leaves out an event that has reached the filter's state only after `at`.
   const rows = page.rows.filter(
     (row) => wasCounted(row, filter, at) && (event_types?.includes(row.event_type ?? "") ?? true),
   );
@@ -230,6 +227,7 @@ async function readEvents(request: EventsRequest, position: Position, context: O
   };
 }
 
+/** @param target the job's only recipient, or undefined if the events go to all subscribers */
 async function previewEvents(
   request: EventsRequest,
   position: Position,
@@ -250,8 +248,6 @@ async function previewEvents(
   const ownNames = subscriptions.flatMap((subscription) =>
     subscription.own ? subscription.name : [],
   );
-  // The events that are checked for former subscribers. `target` is the job's only recipient, and
-  // undefined if the events go to all subscribers.
   const atRisk = rows.filter((_, index) =>
     forecasts[index]?.deliveries.some((delivery) =>
       target
@@ -393,7 +389,6 @@ async function readUndeliveredPage(
     return { rows, closed: pageIds.length - open.length, next };
   }
   const { at, cursor } = position;
-  // The job takes only the rows that already matched the filter when the operator saw their count.
   const { filter, wasSeen } = buildFilterAsSeen(request, letters, { created_at: at });
   const page = await queryRows(filter, { limit: PAGE_SIZE, cursor, oldestFirst: true }, context);
   const next = page.next_cursor ? { at, cursor: page.next_cursor } : undefined;

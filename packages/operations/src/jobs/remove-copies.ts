@@ -22,9 +22,9 @@ const READ_MILLISECONDS = 10_000;
 const LONG_GROUPS_MAX_DEPTH = 500;
 
 /**
- * A dead letter is a row, and can also have a copy in the dead-letter queue. This deletes the
- * copies of a job's dead letters, so that the queue agrees with the job when the job ends. Never
- * throws: the rows are already changed, and the sweeper deletes the copies that are left.
+ * Deletes the copies of a job's dead letters, so that the queue agrees with the job when the job
+ * ends. Never throws: the rows are already changed, and the sweeper deletes the copies that are
+ * left.
  */
 export async function removeQueuedCopies(
   kinds: Iterable<DeadLetterKind>,

@@ -53,7 +53,6 @@ export function createHandlerCheck(target: Target, { context, timeLeft }: Worker
       !isCurrent() && (report.handlers === undefined || listUnhandledTypes().length > 0);
     if (types.length === 0) return new Map();
     if (!isCurrent() || listUnhandledTypes().length > 0) await readAgain();
-    // Waits for a new report, as long as the job has time for its next step.
     for (; pollsLeft > 0 && isInDoubt() && timeLeft() > STEP_MILLISECONDS; pollsLeft--) {
       await context.sleep(POLL_MILLISECONDS);
       await readAgain();

@@ -21,8 +21,7 @@ import { findReplayTarget, type Target } from "./replay-target.ts";
 import { findRetentionEnd } from "./retention.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
-// Which events a replay sends, and in which order. A replay sends stored notifications to one
-// subscriber's queue. The count and the job read the same pages.
+// Which events a replay sends, and in which order. The count and the job read the same pages.
 
 export type Skip = c.ReplaySkip | c.RerunSkip;
 

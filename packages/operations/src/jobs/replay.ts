@@ -89,14 +89,10 @@ export async function replayEvents(
   const target = await findReplayTarget(subscriber, context);
   const isRerun = request.action === "subscriber.rerun";
   const findTypesWithoutHandler = createHandlerCheck(target, worker);
-  // `confirmed` is what the operator saw before starting the job: a count and its time. Events that
-  // came later are left out.
   const countedAt = chooseEarlierTime(job.created_at, confirmed?.at);
   // A rerun reopens only the receipts that existed at that time.
   const handledBy = Date.parse(countedAt);
   const eventTypes = isRerun ? request.confirmed?.event_types : undefined;
-  // `judge` reads the subscriber's receipts, and says which events to skip. A plain replay skips
-  // those that are handled.
   const judge: JudgeReceipts = isRerun
     ? (rows) => readRerunnable(rows, { jobId: job.id, handledBy, eventTypes }, target, context)
     : // Not the current time: after a crash, an event that this job has sent would look skipped.
@@ -122,7 +118,6 @@ export async function replayEvents(
     }
     const toSend = unprocessed.filter(({ skip }) => skip === undefined);
     for (const batch of inBatches(toSend, { maxEntries })) {
-      // `pace` waits until the job's rate allows this batch. It returns false if time is too short.
       if (!(await worker.pace(batch.length))) return "running";
       const messages = await loadMessages(batch, worker);
       const ready = isRerun ? await reopenBatch(messages, handledBy, target, worker) : messages;
@@ -200,11 +195,7 @@ async function loadMessages(events: readonly SelectedEvent[], worker: Worker): P
   return { results, outgoing };
 }
 
-/**
- * Reopens the receipts of a batch, and keeps only the messages that must still be sent: those in
- * the state `waiting`. `started`: this job has reopened the receipt before, and a delivery has
- * claimed it since. Any other state is the reason why the receipt was not reopened.
- */
+/** Reopens the receipts of a batch, and keeps only the messages that must still be sent. */
 async function reopenBatch(
   batch: Batch,
   handledBy: number,
@@ -218,7 +209,6 @@ async function reopenBatch(
   for (const [index, message] of batch.outgoing.entries()) {
     const { event } = message;
     const state = states[index];
-    // `markResent` adds an attribute, which tells the subscriber that this is no first delivery.
     if (state === "waiting") outgoing.push({ ...message, ...markResent(message) });
     else if (state === "started") results.push({ event, outcome: "sent" });
     else results.push({ event, outcome: "ignored", detail: state });

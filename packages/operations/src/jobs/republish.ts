@@ -26,8 +26,6 @@ export async function republishEvents(
   worker: Worker,
 ): Promise<"running" | "done"> {
   const { events, force, confirmed } = request;
-  // `confirmed` is the count that the operator saw for a filter, with its time. The job takes no
-  // more events than that.
   const maxEvents = "event_ids" in events ? undefined : confirmed?.count;
   const { job, context } = worker;
   const outcomeById = await readStoredOutcomes(worker);

@@ -1,8 +1,5 @@
 // A rerun makes a subscriber run events again that it has already handled. It is a replay that
 // first reopens the subscriber's receipts, so that the subscriber does not skip the events.
-//
-// A receipt's key begins with the subscriber's name. `report` is what the subscriber's function has
-// stored about itself: its handlers, all names that it has used, and in `created` the current ones.
 import { abortBefore } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import { saveReopened } from "@todoke/core/ops/reopened";

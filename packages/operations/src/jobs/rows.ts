@@ -59,9 +59,6 @@ export async function readJobOutcomes(job: JobRow, context: OperationsContext): 
   return mergeOutcomes([...job.outcomes, ...counted]);
 }
 
-/**
- * Whether a redriven dead letter is still in the queue (`moved`), so that its result is not known
- * yet.
- */
+/** Whether a redriven dead letter is still in the queue, so that its result is not known yet. */
 export const hasQueued = (outcomes: Outcomes): boolean =>
   outcomes.some(({ outcome }) => outcome === "moved");

@@ -15,7 +15,6 @@ import type { Worker } from "./worker.ts";
 
 export type DeadLetterRequest = Extract<c.JobBody, { letters: unknown }>;
 export type DeadLetterAction = DeadLetterRequest["action"];
-/** `copy_id` is set if the request named the dead letter by the id of a copy. */
 export type Rows = readonly (DeadLetterRow & Pick<JobResult, "copy_id">)[];
 
 /** The kind and the status that each action applies to. */

@@ -24,8 +24,7 @@ import {
 
 function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
   const { id, action, replay, actor, reason, created_at, ended_at, rate_per_second } = row;
-  // A job is `watching` while it waits for the results of dead letters that it has queued. The last
-  // result can arrive while no worker is running.
+  // The last result of a redrive can arrive while no worker is running.
   const state = row.state === "watching" && !hasQueued(outcomes) ? "done" : row.state;
   const total = row.total === undefined ? undefined : Math.max(row.total, sumCounts(outcomes));
   // A finished job can have fewer results than its total. The rest count as `not_found`: a selected
@@ -110,7 +109,6 @@ async function loadResultDetails(
   results: readonly ResultRow[],
   context: OperationsContext,
 ): Promise<ResultRow[]> {
-  // Only a result with an error, or a `conflict` without an event id, needs its dead letter's row.
   // The default `[]` drops a result without a message id.
   const ids = results.flatMap(({ error, outcome, event_id, message_id = [] }) =>
     error || (outcome === "conflict" && event_id === undefined) ? message_id : [],

@@ -1,8 +1,5 @@
 // Marks the events of a list whose notification a subscriber is retrying after a failure. The state of
 // such an event is "sent", so without the mark it would look like a success.
-//
-// A subscriber tries to write a retry row in Ops for each message that it has asked SQS to deliver
-// again.
 import { limits } from "@todoke/core/base/limits";
 import { findRetryItemsOfEvent } from "@todoke/core/ops/by-event";
 import { isWait } from "@todoke/core/retrying/rows";

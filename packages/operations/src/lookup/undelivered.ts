@@ -101,7 +101,6 @@ export async function findHandledLater<
     const items = await read?.(
       subscriberRows.map(({ event_id = "", event_type }) => ({ event_id, event_type })),
     );
-    // `own` has the event's claims and receipts that are known to be this subscriber's.
     return subscriberRows.filter((_, index) => hasHandled(items?.[index]?.own ?? []));
   });
   return (await Promise.all(handledBySubscriber)).flat();

@@ -46,12 +46,10 @@ export async function canFindMoreMissed(
   // The check also watches reopened notifications. Those from before the closing may still turn out
   // to be lost.
   if (reopened.get(subscription.name)?.some(({ at }) => at <= closedAt)) return true;
-  // A string is the reason why the subscriber is not checked. The check then finds no more, and
-  // waiting for it would keep the alert open forever.
+  // For a subscriber that is not checked, the check finds no more, and waiting for it would keep
+  // the alert open forever.
   const subscriber = toCheckedSubscriber(subscription, queues);
   if (typeof subscriber === "string") return false;
   const check = checks.get(missedCheckId(subscriber.name, subscriber.inbox));
-  // `own_filter`: the subscription has a filter that is not that of its `types`, so it is not
-  // checked either.
   return check !== undefined && check.hold !== "own_filter" && !hasCheckPassed(check, closedAt);
 }

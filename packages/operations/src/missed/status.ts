@@ -24,7 +24,6 @@ export function computeMissedCheckStatus(
   now: number,
 ): c.MissedCheck {
   const subscriber = toCheckedSubscriber(subscription, queues);
-  // A text is the reason why this subscriber cannot be checked.
   if (typeof subscriber === "string") return { state: subscriber };
   const check = checks.get(missedCheckId(subscriber.name, subscriber.inbox));
   if (check === undefined) return { state: "starting" };

@@ -116,8 +116,8 @@ function byName({ event_type: a }: c.FiguresOfType, { event_type: b }: c.Figures
  * An idle consumer has not saved its last counts. So if the range has few events, its inbox rows
  * are counted too.
  *
- * @returns `lasts`: when each type was last recorded. With `is_rough`, only the minute or hour is
- * known. `isShortened` and `lacksHours`: source 1 or source 3 had too many rows to read.
+ * @returns `lasts`: when each type was last recorded. `isShortened` and `lacksHours`: source 1 or
+ * source 3 had too many rows to read.
  */
 async function readCounted(
   range: c.TypeFiguresQuery["range"],

@@ -26,10 +26,7 @@ export interface CounterRow {
   /** The start of its period, in epoch milliseconds. */
   readonly start: number;
   readonly types: ByType;
-  /**
-   * For each event type, when it was last recorded according to this row. An entry with `is_rough`
-   * has only the start of the row's period.
-   */
+  /** For each event type, when it was last recorded according to this row. */
   readonly lasts: readonly LastOfType[];
   readonly ignored: readonly IgnoredCount[];
   /**
@@ -63,9 +60,8 @@ export function toCounterRow(step: Step, item: Item): CounterRow {
   const getNumber = (column: string) => Number(item[column]?.N ?? 0);
   const types = new Map<string, TypeCounts>();
   for (const column of Object.keys(item)) addTypeColumn(types, column, getNumber(column));
-  // The `TYPED` columns say how much of each total was also counted by type. The rest counts as
-  // untyped. Rows that versions up to 0.3 wrote have no counts by type, and a row's id does not say
-  // which types its totals belong to.
+  // The part of each total that was not counted by type counts as untyped. Rows that versions up to
+  // 0.3 wrote have no counts by type, and a row's id does not say which types its totals belong to.
   addToType(types, NO_TYPE, {
     recorded: Math.max(0, getNumber("recorded") - getNumber(TYPED.recorded)),
     duplicates: Math.max(0, getNumber("duplicates") - getNumber(TYPED.duplicates)),

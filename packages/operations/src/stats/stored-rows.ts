@@ -55,7 +55,6 @@ async function readFewIds(from: number, context: OperationsContext): Promise<str
   const ids: string[] = [];
   for (const shards of [allShards().slice(0, 1), allShards().slice(1)]) {
     const pages = await Promise.all(shards.map(read));
-    // `rest` is empty if the shard has no further keys.
     if (pages.some(({ rest }) => rest.length > 0)) return [];
     ids.push(...pages.flatMap((page) => page.ids));
   }

@@ -25,8 +25,6 @@ export const handler = watchHandler(createConsumer({ events }), {
     const payload = SentPayload.safeParse(asObject(parseJson(body)).data).data;
     return payload && { payload };
   },
-  // Prepares the fault that the event names. `isDue` is true until the event has had that fault.
-  // `dieAfter` kills the process after the named call, and `cutOff` breaks the call's connection.
   async trapOf(payload, { attributes }) {
     const { id, fault } = payload;
     if (fault === undefined) return undefined;

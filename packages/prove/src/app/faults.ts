@@ -7,10 +7,7 @@ import { hasNote, writeNote } from "./tables.ts";
 
 const toFaultKey = (eventId: string): string => `fault/${eventId}`;
 
-/**
- * Writes a note, a row in the table `Notes`, that the fault has happened. The command counts a
- * fault as tried only if it has this note.
- */
+/** The command counts a fault as tried only if it has this note. */
 export const noteFault = (eventId: string, fault: Fault): Promise<void> =>
   writeNote(toFaultKey(eventId), { kind: "fault", eventId, fault, at: Date.now() });
 

@@ -57,7 +57,7 @@ export type Fault = z.infer<typeof Fault>;
 /** Longer than the first quick retries, and shorter than the visibility timeout. */
 export const RETRY_AFTER_SECONDS = 20;
 
-/** The events of a series have a number, from 1. */
+/** A run of events of one type, numbered from 1, such as `sale-1`, `sale-2` and so on. */
 export type Series = "order" | "label" | "loop" | "sale";
 export const formatSeriesId = (series: Series, number: number): string => `${series}-${number}`;
 

@@ -101,8 +101,6 @@ export function createAlerter(
     // An alert leaves the AWS account, and an event id can hold personal data.
     const causes = overview.causes.map(({ event_id: _, event_ids: __, ...cause }) => cause);
     const cards = buildCards({ ...overview, causes }, format);
-    // Whether failed messages may still wait in SQS for the sweeper's import, and so be in no
-    // group.
     const unread = findUnreadQueues(facts, context.queues.deadLettersSupplied);
     const marked = describeFixedLostWork(facts);
     return planAlerts(knownProblems, { overview, cards, ...groups, unread, marked, now: clock() });

@@ -7,8 +7,6 @@
 // 2. For each notification that was sent again, look for the subscriber's receipt. Without one,
 //    find out whether it has failed again, or may still be in the queue.
 // 3. Look for rows that were sent again and missed.
-//
-// A row's "position" sorts it by its first failure, and never changes.
 import { isoTime } from "@todoke/core/base/time";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import {
@@ -152,7 +150,6 @@ async function hasRowFrom(
   context: OperationsContext,
 ): Promise<boolean> {
   const { rows } = await queryRows(filter, { limit: MOVED_ROWS }, context);
-  // `former` lists the row's earlier statuses and groups.
   return rows.some(({ former = [] }) => former.some(({ was }) => was?.group === group));
 }
 

@@ -53,14 +53,11 @@ export function buildAlertMessage(
     lines: lines.flatMap((line) => (line ? toOneLine(line) : [])),
     path,
   });
-  // For missed notifications, `since` is when the sweeper found the loss, and not when it began.
   const describeStart = ({ since, isMissed }: KnownProblem) =>
     (isMissed ? format.t().missed.foundAt : alerts.began)(format.moment(since));
   if (alert.kind === "over") {
     const { title, href, afterwards, followed } = alert.known;
     const began = `${describeStart(alert.known)} · ${zone}`;
-    // The problem's rows were sent again, and nothing shows that the subscriber has handled them
-    // all.
     if (followed?.hasUnconfirmed)
       return toMessage(
         alerts.unconfirmed + state.sentence(title),

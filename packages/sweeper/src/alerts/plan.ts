@@ -1,8 +1,7 @@
 // Decides which alerts to send: one when a problem needs action, and one when it is over. It
 // compares the overview's cards with the problems that earlier runs of the sweeper have stored. A
 // "subject" is the key of a problem (see subject.ts). A "mark" is an operator's statement that lost
-// work is fixed up to a certain time. A card is "urgent" if it is critical or a warning. A subject
-// names a `part` of the pipeline, and can have an `owner`: a subscriber's name or a group's id.
+// work is fixed up to a certain time. A card is "urgent" if it is critical or a warning.
 //
 // `planAlerts` has three steps:
 // 1. `withContinued` gives a reported problem its new subject, if only its explanation has changed.
@@ -77,7 +76,6 @@ export interface Plan {
 export interface Seen extends GroupStates {
   readonly overview: Overview;
   readonly cards: readonly Card[];
-  /** For each kind of dead letter: whether failures may still wait in SQS, and be in no group yet. */
   readonly unread: Unread;
   /** The lost work that is marked as fixed. */
   readonly marked: readonly Cause[];
@@ -170,8 +168,6 @@ function planProblems(
     // An operator has marked the lost work as fixed, and more was lost since. Both can happen
     // between two runs, so that no run has seen the card go.
     const isAfterMark = (cause.fixed_up_to ?? "") > (previous.fixedUpTo ?? "");
-    // `refilled`: since the alert, some rows of the group were closed, and the check has found
-    // more.
     const hasMoreMissed =
       missedGroups?.get(group?.id ?? "") === "refilled" &&
       now - (previous.lastAt ?? 0) >= COLLECT_MILLISECONDS;

@@ -118,7 +118,6 @@ async function readMissedState(
   const readClosed = () => readLastClosedRows(group.id, findEarliestPosition(group), context);
   if (open === undefined)
     return (await canFindMoreMissed(await readClosed(), facts, context)) ? "incomplete" : undefined;
-  // `lastAt` is when the check found the latest notification that the alert has counted.
   const isAfterAlert = (time = "") => Date.parse(time) > group.lastAt;
   if (!isAfterAlert(open.last_at)) return undefined;
   // Even the oldest open row is newer than the alert, so those of the alert are all closed.

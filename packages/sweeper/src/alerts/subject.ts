@@ -31,7 +31,6 @@ const stripDetails = (subject: string): string =>
 
 export const isAboutSame = (a: string, b: string): boolean => stripDetails(a) === stripDetails(b);
 
-/** `part` is the part of the pipeline, and `endsWith` is the evidence that ends the alert. */
 interface Subject extends Pick<CauseRow, "part">, Pick<AlertRule, "endsWith"> {
   /** The subscriber's name or the group's id, if it is about one. */
   readonly owner: string;

@@ -32,8 +32,6 @@ export function createScheduledOverview(
   const mayProbe = probes && !context.consumer?.live;
   const probe: Prober = async (consumerState) =>
     mayProbe && consumerState.isHeldUp ? prober(consumerState) : NOT_PROBED;
-  // The memory is the row of Ops with the earlier samples. `savesIdle`: it also gets a sample while
-  // no work waits, for the rates.
   const openMemory = createOverviewMemory(context, { savesIdle: true });
   const cache = createCache(context.clock);
   return async () => {

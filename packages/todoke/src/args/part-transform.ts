@@ -25,10 +25,7 @@ export interface PartTransform {
   warning(): string | undefined;
 }
 
-/**
- * @param part the part's name
- * @param defaults they apply before the app's transform, if the function is called
- */
+/** @param defaults they apply before the app's transform, if the function is called */
 export function createPartTransform(
   part: string,
   transform: unknown,

@@ -7,10 +7,7 @@ import type { ProbeAnswer } from "@todoke/core/telemetry/probe";
 import type { Subscription } from "@todoke/operations/base/subscriptions";
 import { type Checked, note, ok, runCheck, warning } from "./finding.ts";
 
-/**
- * What the functions of one component have answered to a probe, the test invocation that the check
- * sends.
- */
+/** What the functions of one component have answered to a probe. */
 export interface Answers {
   readonly topic: string;
   readonly consumer: ProbeAnswer | undefined;
@@ -38,12 +35,8 @@ export async function compareWithPublished(component: Answers, components: reado
     ({ subscription, answer }): Promise<Checked> | [] => {
       const handlers = answer?.allHandlers;
       // Nothing can be compared unless the published types, the handlers and the filter are known.
-      // `isFilterDenied`: the role may not read the filter's types.
       if (definitions === undefined || !Array.isArray(handlers) || subscription.isFilterDenied)
         return [];
-      // `missed`: published types that the subscriber wants under an old or misspelled name.
-      // `notes`: other handlers whose type is never published, and published types in its filter
-      // that have no handler.
       const { missed, notes } = compareHandlers(
         { handlers, types: subscription.types },
         definitions,
@@ -65,8 +58,6 @@ export async function compareWithPublished(component: Answers, components: reado
  */
 function collectDefinitions(onTopic: readonly Answers[]): DefinedType[] | undefined {
   const lists = onTopic.map(({ consumer }) => consumer?.definitions);
-  // `topicUse` is "supplied" if the component has not created the topic, and "shared" if it has
-  // passed it on to another component.
   const hasOwner = onTopic.some(({ consumer }) => consumer?.topicUse !== "supplied");
   const isSharerMissing = onTopic.length === 1 && onTopic[0]?.consumer?.topicUse === "shared";
   const queues = onTopic.flatMap(({ subscribers }) =>

@@ -10,8 +10,6 @@ import type { DeployedComponent } from "./stage.ts";
 // dashboard.
 
 /**
- * Lists the problems of the alarms' topic. The `ok` at the end is shown only if there are none.
- *
  * An unconfirmed address is only a warning: right after the first deploy, the confirmation mails
  * are still unread.
  */

@@ -27,10 +27,7 @@ const TIMEOUT_MILLISECONDS = 60_000;
 
 export interface Probed {
   readonly findings: Findings;
-  /**
-   * Undefined unless Todoke's handler has answered. `reach` has the result of its try of each
-   * resource. Only the sweeper gives `checks`.
-   */
+  /** Undefined unless Todoke's handler has answered. Only the sweeper gives `checks`. */
   readonly answer?: ProbeAnswer & { readonly checks?: readonly Check[] };
 }
 

@@ -21,8 +21,7 @@ export function findFunctionCode(
   warn: Warn,
 ): (FunctionCode & { readonly export: string }) | string {
   if (typeof handler !== "string") return "its handler is not a path that is known without AWS.";
-  // Looks in `bundle` first, and then in the app's folder. A string means that the handler was not
-  // found there.
+  // Looks in `bundle` first, and then in the app's folder.
   const inBundle = typeof bundle === "string" ? findHandler(resolve(root, bundle), handler) : "";
   const found = typeof inBundle === "string" ? findHandler(root, handler) : inBundle;
   if (typeof found === "string") return found;

@@ -23,8 +23,7 @@ export function writeResourceTypes({ root, app, declarations }: Configuration): 
       : stored;
   const isDeclared = (name: string) =>
     new RegExp(`[\\s{;]["']?${RegExp.escape(name)}["']?\\??:`).test(base);
-  // `isOwn` means that Todoke has created the resource. Of those, SST declares only the inboxes of
-  // subscribers, which have no parent.
+  // Of Todoke's own resources, SST declares only the inboxes of subscribers, which have no parent.
   const links = [...declarations.resources.values()].filter(
     (resource) => isLinkable(resource) && (!resource.isOwn || !resource.hasParent),
   );
@@ -61,7 +60,7 @@ function createExampleProperties({ type, instance }: Resource): object | undefin
     // The error is reported elsewhere: a function that links this resource gets a warning.
   }
   // If `Linkable.wrap` has given the component other properties than SST's standard ones, those
-  // count. Otherwise the example has a number for `port`, and a text for each other name.
+  // count.
   if (isPlain(properties) && Object.keys(properties).join() !== standardNames?.join())
     return properties;
   return (

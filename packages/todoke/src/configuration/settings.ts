@@ -58,8 +58,7 @@ export async function checkSettings(
   function planArgs(resource: Resource | undefined, defaults: Args): Args | undefined {
     if (resource?.args === undefined) return undefined;
     const [key = "", path = ""] = RESOURCES[resource.type] ?? [];
-    // A resource that Todoke has created (`isOwn`) has the transforms that existed when its
-    // component was declared.
+    // Todoke's own resources have the transforms that existed when their component was declared.
     const { transforms } = resource.isOwn ? component.resource : resource;
     const callbacks = [asObject(resource.args.transform)[key], ...(transforms.get(path) ?? [])];
     const planned = { ...defaults };
@@ -191,9 +190,7 @@ export async function checkSettings(
   const state = (await resolve(schedule.args?.enabled)) === false ? "DISABLED" : "ENABLED";
   if ((await resolve(planArgs(schedule, { state })?.state)) === "DISABLED")
     warn(formatScheduleWarning(schedule.name));
-  // These are the component's tables, queues and topic. Planning one runs the `$transform`
-  // callbacks on it. `warning` then says whether one of them has replaced the transform that the
-  // app gave to Todoke.
+  // Planning a part runs the `$transform` callbacks on it, which must happen before `warning`.
   for (const [part, transform] of component.partTransforms)
     if (planArgs(part, {})) warn(transform.warning());
 }

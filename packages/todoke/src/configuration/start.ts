@@ -9,10 +9,6 @@ import type { Choice } from "./choose.ts";
 import { writeResourceTypes } from "./resource-types.ts";
 import { type Configuration, runConfiguration } from "./run.ts";
 
-/**
- * Says which components run. With `flagForOne`, that flag needs a single component, so the user
- * must name one if the app has several.
- */
 function createChoice(names: Choice["names"], flags: Flags): Choice {
   if (!flags.once) return { names, flagForOne: flags.fifo ? "--fifo" : undefined };
   // With `--once`, the name says which component gets the input. Its events may lead to events of

@@ -49,8 +49,8 @@ export async function exec(args: readonly string[]): Promise<number> {
       `There is no sst.config.ts in ${process.cwd()}. Run this in your app's folder.`,
     );
   }
-  // Copy the shell's variables, without those that lead to a real AWS account, before the
-  // configuration loads the .env files. The command reads those files by its own rules.
+  // Copy the shell's variables before the configuration loads the .env files. The command reads
+  // those files by its own rules.
   const shellVariables = withoutAccount(process.env);
   const stateDirectory = state === undefined ? join(root, ".todoke/state") : resolve(state);
   const localVariables = await runInFolder(root, () => prepareLocalVariables(root, stateDirectory));

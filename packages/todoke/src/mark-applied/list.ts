@@ -42,8 +42,8 @@ export function parseList(text: string, name: string, options: ListOptions): IdL
 }
 
 /**
- * A `Doubt` is a value that only looks damaged, so its message advises `--exact`. A user who adds
- * that flag for one id does not expect that it also keeps the spaces and quotes around other ids.
+ * A user who adds `--exact` for one id does not expect that it also keeps the spaces and quotes
+ * around other ids.
  *
  * @returns a sentence that says so, or "" if the file has no such id
  */

@@ -2,8 +2,7 @@
 // psql or mysql prints it. A printed table is tried first. Otherwise the text is CSV if the user
 // has named a column, and else a plain list.
 //
-// A line that may be misread is refused with a `LineFault`. A `Doubt` is such an error that
-// `--exact` avoids.
+// A line that may be misread is refused with a `LineFault`.
 import { CsvError, type Options, parse } from "csv-parse/sync";
 import { type Cell, Doubt, LineFault, quoteForMessage, type Row } from "./cell.ts";
 import { isClientText, type PrintedTable, parsePrintedTables } from "./printed.ts";

@@ -21,9 +21,7 @@ export interface Component {
   readonly args: TodokeArgs<undefined>;
   /** The parent of its resources. */
   readonly parent: $util.ComponentResource;
-  /** Its `ofChild` gives the Pulumi options for each queue, topic and table. */
   readonly partOptions: PartOptions;
-  /** Holds back the component's resources until its settings are checked. */
   readonly preflight: Preflight;
 }
 

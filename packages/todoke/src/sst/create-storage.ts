@@ -1,9 +1,5 @@
-// Creates one table, queue or topic, with the app's transforms.
-//
-// An app can change each of them in two ways: with the `transform` that it passes to Todoke, and
-// with a global `$transform`. A `$transform` sees the former in `args.transform`, and can call it,
-// copy its properties, or replace it. `setTransform` puts Todoke's own settings before and after
-// the result.
+// Creates one table, queue or topic, with the app's transforms (see args/part-transform.ts).
+// `setTransform` puts Todoke's own settings before and after them.
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
 import type { Table } from "@todoke/core/dynamodb/tables";
@@ -69,7 +65,6 @@ function setTransform<Args extends { transform?: object }, Inner extends object>
     const ignored = appTransform.copied().filter((argument) => REPLACING_ARGS.test(argument));
     if (ignored.length > 0) opts.ignoreChanges = [...(opts.ignoreChanges ?? []), ...ignored];
   };
-  // `shown` is the app's transform in the form that a `$transform` sees.
   args.transform = { [key]: appTransform.shown };
   const checkLostDefault = watchForLostDefault(name, args);
   afterGlobalTransforms(component, args, () => {
@@ -99,10 +94,7 @@ interface QueuePlan {
   readonly key: unknown;
 }
 
-/**
- * The plan of each queue, by its SST component. `createQueue` stores it, and the checks below read
- * it.
- */
+/** The plan of each queue, by its SST component. */
 const plans = new WeakMap<object, QueuePlan>();
 
 export function createQueue(

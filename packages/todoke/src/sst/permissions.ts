@@ -58,10 +58,6 @@ const toResources = (components: Components): $util.Output<Resources> =>
     topic: toTarget(components.topic),
   });
 
-/**
- * What the sweeper and the API operate: the consumer, its event source mapping, and the
- * subscribers.
- */
 const toOperated = (
   consumer: Consumer,
   subscribers: $util.Output<SubscriberStorage[]>,

@@ -1,5 +1,5 @@
 // The explorer's checks of dead letters: why each was stored, how it was closed, and the order of
-// redrives. `by` is the simulated process that has made the write.
+// redrives.
 import { limits } from "@todoke/core/base/limits";
 import { unpackMessage } from "@todoke/core/dead-letters/items";
 import { WAIT_SECONDS } from "../../domain.ts";
@@ -68,7 +68,6 @@ function checkReason(judge: Judge, { originId, events }: DeadLetter, row: Row, b
   );
   if (wronglyRefused.length > 0 && !events.some(({ kind }) => kind === "crashing")) {
     const guarantee =
-      // `lastFaultAt` is 0 if the process was not killed, and none of its calls failed.
       isCrash || by.lastFaultAt > 0
         ? "outages are not the event's fault"
         : "valid events are accepted";
@@ -100,10 +99,10 @@ function hasWaited(judge: Judge, event: SentEvent, row: Row, by: Process): boole
  * The most crashes that the consumer `by` can rightly have counted for this message. A crash that
  * a process has counted in advance can remain if:
  *
- * - the process was killed, or a call to DynamoDB failed (`hadStorageFault`);
+ * - the process was killed, or a call to DynamoDB failed;
  * - it ran at the same time as another process, which could read the count before it was cleared;
- * - it crashed on a message (`isCrashing`). That can be another message of the batch, so all such
- *   crashes together count as one.
+ * - it crashed on a message. That can be another message of the batch, so all such crashes
+ *   together count as one.
  */
 function countPossibleCrashes(judge: Judge, messageId: string, by: Process): number {
   const countingProcesses = judge.crashCounters.get(messageId) ?? [];
@@ -158,7 +157,6 @@ export function checkRedriveOrder(judge: Judge, sent: Message, id: string): void
   const rows = judge.state.deadLetterRows();
   const ownRow = rows.get(id);
   for (const [otherId, { job, message_group_id, position }] of queue.fifo ? rows : []) {
-    // `job` is the job that has taken a row. Its outcome `moved` means that it redrives the row.
     const isEarlier =
       job?.M?.id?.S === ownRow?.job?.M?.id?.S &&
       job?.M?.outcome?.S === "moved" &&

@@ -1,6 +1,5 @@
 // The explorer's checks of what an event decides from the rows that it reads, and of the order of
-// commits. In the lab's app, a "ticket.drawn" event takes a counter's next number, up to `last`,
-// and copies the name of the row that `needs` names.
+// commits.
 import { isDeepStrictEqual } from "node:util";
 import type { Payload } from "../../domain.ts";
 import type { Row } from "../expression.ts";
@@ -39,7 +38,7 @@ export function checkDecision(
       : (["no loss", "without its"] as const);
     judge.violate(guarantee, `${eventId} was recorded ${how} notification`);
   } else if ((payload.type === "order.placed" || payload.type === "price.quoted") && body) {
-    // These events write to Postgres. `judge.paid` has what their transactions have committed.
+    // These events write to Postgres.
     const paid = judge.paid.get(eventId);
     const recorded = `number ${number} by version ${attributes?.M?.version?.S}`;
     const committed = `number ${paid?.number} by version ${paid?.by.version ?? "current"}`;

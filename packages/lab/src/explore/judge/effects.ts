@@ -1,11 +1,5 @@
 // The explorer's checks of each commit: an event has one effect, and its rows are written together
 // with its receipt.
-//
-// `ProcessedEvents` is the inbox. `Things` has the consumer's business rows, and `Handled` a row
-// for each event that the subscriber has handled. In Postgres, the business rows are payments. The
-// judge remembers the recorded events in `recordings`, and the committed payments in `paid`.
-// Producers can send several versions of an event under one id, and the payload's `note` tells them
-// apart.
 import { isDeepStrictEqual } from "node:util";
 import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import type { Payload } from "../../domain.ts";

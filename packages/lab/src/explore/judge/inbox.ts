@@ -1,5 +1,4 @@
-// The explorer's checks of inbox rows: pending, stopped or sent. A `recording` is what the judge
-// has seen of one recorded event. An event is "silent" if it has no notification.
+// The explorer's checks of inbox rows: pending, stopped or sent.
 import { isDeepStrictEqual } from "node:util";
 import { limits } from "@todoke/core/base/limits";
 import { shardOf, stoppedPartition } from "@todoke/core/inbox/row";

@@ -59,9 +59,8 @@ export interface DeadLetter {
 }
 
 /**
- * Remembers what the services accepted in one history (one run of a scenario in the explorer). The
- * checks in this folder compare that with what the producers sent. They do not rely on Todoke's own
- * reports.
+ * Remembers what the services accepted in one history. The checks in this folder compare that with
+ * what the producers sent. They do not rely on Todoke's own reports.
  */
 export class Judge {
   readonly state: State;
@@ -146,7 +145,6 @@ export class Judge {
   /** The event needs no further delivery: it is recorded, superseded or unwanted. */
   isProcessed(event: SentEvent): boolean {
     const recorded = this.recordings.get(event.eventId)?.event;
-    // A payload's `note` tells two events with the same id apart.
     const isRecorded = recorded !== undefined && recorded.payload.note === event.payload.note;
     return isRecorded || event.kind === "unwanted" || this.isSuperseded(event);
   }

@@ -29,11 +29,9 @@ export function checkBatch(
   if (result.events.some(({ outcome, eventId }) => outcome.kind === "superseded" && !eventId)) {
     judge.violate("nothing changes silently", "a superseded event is reported without its id");
   }
-  // `lastFaultAt` is 0 if no call of this consumer has failed, and it was not killed.
   if (consumer.lastFaultAt > 0 || consumer.wasShortOfTime) return;
   const { queue, refused, store } = judge.state;
   const mayWait = ({ eventId, payload }: SentEvent) =>
-    // The scenario makes SNS refuse this event's notification.
     refused.has(eventId) ||
     // On a standard queue, the event that creates the row may arrive later.
     (!queue.fifo && payload.type === "thing.renamed" && !store.rows("Things").has(payload.thing));
@@ -107,7 +105,6 @@ export function listMessagesWithoutOpenRow({ state, deadLetters }: Judge): reado
 export function checkRedrives(judge: Judge): void {
   for (const [id, { job }] of judge.state.deadLetterRows()) {
     const isDone = judge.state.store.rows("Ops").get(`job|${job?.M?.id?.S}`)?.state?.S === "done";
-    // `moved`: the job has sent the dead letter to the queue, and still waits for its result.
     if (isDone && job?.M?.outcome?.S === "moved")
       judge.violate("no loss", `the redrive of ${id} has no result`);
   }

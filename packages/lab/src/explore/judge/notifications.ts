@@ -50,11 +50,10 @@ export function checkNotification(
 }
 
 /**
- * Whether a published copy excuses one more. `by` is the process that published it. There are three
- * excuses:
+ * Whether a published copy excuses one more. The process that published it has three excuses:
  *
- * - The process may not have marked the row: a call failed from the publish on, the process was
- *   killed, or it was short of time. `call` and `lastFaultAt` are numbers of calls within it.
+ * - It may not have marked the row: a call failed from the publish on, the process was killed, or
+ *   it was short of time.
  * - It ran at the same time as the process of a later copy, and one of the two is a consumer that
  *   has not recorded the event.
  * - It ran at the same time as an operator who published a later copy, and has itself published a
@@ -91,7 +90,7 @@ function checkOrder(judge: Judge, ownMessage: Message, eventId: string): void {
   }
 }
 
-/** Whether the event's notification is still to come. A silent event is one without a notification. */
+/** Whether the event's notification is still to come. */
 const isWaiting = (judge: Judge, message: Message, event: SentEvent): boolean =>
   event.kind === "valid" &&
   !judge.isPublished(event.eventId) &&

@@ -7,8 +7,7 @@ import type { QueuedCounts } from "../../dead-letters/unread.ts";
 
 /**
  * Counts the dead letters of a kind that the overview's read of the rows has not found. Usually
- * these are the `unread` messages: those that have arrived in the queue since the sweeper last
- * imported its messages as rows. `depth` counts all messages, also the copies of rows.
+ * these are the `unread` messages.
  *
  * If the overview has found no open row, two cases need another read:
  * - The overview reads the rows and the queue at the same time. If an import ends between the two

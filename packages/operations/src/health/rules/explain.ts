@@ -1,9 +1,6 @@
 // What the retrying events of one function say about its state: which of them are the cause, and
 // which only wait. The consumer and the subscribers follow the same rules.
 //
-// A function is `stalled` if work waits, and none was finished for longer than its timeout. It is
-// `behind` if work has waited too long, or if its backlog keeps growing.
-//
 // A failure is the retry row of an event whose attempt has failed. Failures that can explain a
 // stall are critical. They are a warning if they are overdue (they have kept failing for
 // `behindSeconds`), or can explain why the function is behind: the age of its oldest message, or

@@ -115,11 +115,9 @@ function computeSubscriberGiveUps(
   const { finished = 0, finished_at = 0, given_up = 0, gave_up_at } = report ?? {};
   if (given_up === 0 || content === undefined) return { share: 0, isLatest: false };
   const now = content.readAt;
-  // `gave_up_at` is the `finished_at` of the last batch that was given up entirely.
   const isLatest = gave_up_at === finished_at;
-  // A subscriber reports only totals. A tally (rates.ts) finds how much of a total belongs to this
-  // minute and the one before. At the first give-up there is no tally of give-ups yet, so one
-  // starts from 0 at the previous sample.
+  // At the first give-up there is no tally of give-ups yet, so one starts from 0 at the previous
+  // sample.
   const emptyTally = before?.tally && { ...before.tally, total: 0, thisMinute: 0, minuteBefore: 0 };
   const givenUp = addToTally(before?.givenUp ?? emptyTally, given_up, finished_at, now);
   const finishedCount = sumTally(addToTally(before?.tally, finished, finished_at, now));

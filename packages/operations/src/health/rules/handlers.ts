@@ -6,11 +6,7 @@ import { isOneSubscriber } from "@todoke/core/telemetry/subscriber-names";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";
 import type { Facts } from "../facts.ts";
 
-/**
- * The mismatches of each subscriber, by the ARN of its queue. `missed` has the published types that
- * it wants under an old or misspelled name. `notes` has its other handlers whose type is never
- * published, and the published types in its filter that have no handler.
- */
+/** The mismatches of each subscriber, by the ARN of its queue. */
 export type Compared = ReadonlyMap<
   string | undefined,
   ReturnType<typeof compareHandlers> & { readonly subscriber: string }
@@ -60,7 +56,7 @@ export function compareSubscribers({
     // Old definitions can still be compared with a report that is from before the deploy too.
     const isComparable =
       areDefinitionsCurrent || (report.handlers_at ?? 0) < Date.parse(deployedAt ?? "");
-    // `wanted` is the wrong name. If the filter drops the type, the filter must show that name.
+    // If the filter drops the type, the filter must show the wrong name (`wanted`).
     // Otherwise the mismatch is in the handlers, and their report must be recent enough.
     const certainlyMissed = missed.filter(({ isFilteredOut, type, wanted }) =>
       isFilteredOut

@@ -45,8 +45,7 @@ export function findOutageSource({ reason, dependency }: FailedRetry): c.Source 
  * 3. For SNS, the consumer's last failure to publish, and the sweeper's runs.
  *
  * For 2 and 3, a later success ends the outage. Successes are taken from the newest inbox rows,
- * from sweeps that have sent something, and from `probed.recovered`: when a failing service passed
- * a probe again.
+ * from sweeps that have sent something, and from `probed.recovered`.
  */
 export function findOutages(
   { probed, backlog, sweeper: { runs }, publishFailure, newestRows: newest, now }: Facts,
@@ -78,8 +77,8 @@ export function findOutages(
   }
 
   const { pending, oldest_at } = backlog;
-  // `publishFailure` is the consumer's last failure to publish. If it is older than the oldest
-  // pending event, it is about events that are no longer pending.
+  // A failure that is older than the oldest pending event is about events that are no longer
+  // pending.
   if (
     publishFailure &&
     publishFailure.failed_at >= (oldest_at ?? "") &&

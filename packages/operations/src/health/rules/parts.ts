@@ -1,7 +1,4 @@
-// Applies the rule of progress.ts to each part of the pipeline: the queues, and the publishing. A
-// part is stalled if work waits, and none is finished within its timeout. For each part, this file
-// builds a sample, adds it to the part's memory (`observeSample`), and judges the result
-// (`judgeProgress`).
+// Applies the rule of progress.ts to each part of the pipeline: the queues, and the publishing.
 import { limits } from "@todoke/core/base/limits";
 import type * as c from "../../contract.ts";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";
@@ -65,8 +62,6 @@ export const buildNextMemory = (before: Memory, parts: readonly JudgedPart[]): M
 
 /** @param perMinute the consumer's rate, from its counters. A subscriber reports only a total. */
 export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number): JudgedQueue {
-  // `report` is what the queue's function has stored about its progress. `content` has the queue's
-  // counts and its retry rows, and is undefined if SQS did not answer.
   const { subscriber, isFifo, report, content, resentAt: lastResend = 0 } = queue;
   const partLimits = buildQueueLimits(queue.timeoutSeconds, queue.visibilitySeconds);
   const key = subscriber?.queueArn ?? "consumer";
@@ -112,8 +107,7 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
 
 /**
  * Whether work waits without recent progress, and the sweeper had not yet seen a stall at
- * `snapshotAt`. `stuckSince` is when the work began to wait without progress. It becomes a stall
- * after the time limit of one attempt.
+ * `snapshotAt`. Stuck work becomes a stall after the time limit of one attempt.
  */
 function mayBeStalling(
   { at, waiting, finishedAt, stuckSince = Infinity }: PartMemory,
@@ -141,7 +135,6 @@ export function judgePublishing(
   const { pending, stale, oldest_at, last_error } = backlog;
   const isRefused = outages.some(({ source }) => source === "sns");
   const oldestAt = Date.parse(oldest_at ?? "");
-  // `stale` counts the overdue events. `taken`, the work in progress, is the other pending ones.
   const sample = {
     waiting: pending.count,
     taken: pending.count - stale.count,

@@ -42,7 +42,6 @@ const ATTEMPT_MILLISECONDS = 10_000;
 /** Waits are guessed for this long after a read at most, because a guess can hide a stall. */
 const GUESS_MILLISECONDS = 24_000;
 
-/** @param report what the queue's function has stored about its progress */
 export function buildQueueSample(
   queue: QueueContent,
   report: ProgressColumns,
@@ -126,15 +125,13 @@ function countHeld(
 ): { messages: number; guessed: number; holdsGroup: boolean } {
   const visible = waiting - delayed;
   // SQS does not say which visible messages are behind a wait in their group. All are taken to be,
-  // unless the function has just been late for another group: `late_at` is when it last finished a
-  // message whose first attempt came too late.
+  // unless the function has just been late for another group.
   const holdsGroup =
     held.some((row) => row.message_group_id !== undefined) &&
     now - (report.late_at ?? 0) > lateSeconds * 1_000;
   const { known, begun } = countWaits(held, retries, in_flight, timeoutSeconds, now);
-  // `begun` is the guess for the waits that have no row yet. A message that is known to fail is no
-  // new wait, and a large guess would hide a few failures. So with failures, the guess is limited
-  // to the messages without a row.
+  // A message that is known to fail is no new wait, and a large guess would hide a few failures. So
+  // with failures, the guess is limited to the messages without a row.
   const withoutRow = visible + in_flight - known - countRetryMessages(failures);
   const guessed = failures.length > 0 ? Math.min(begun, Math.max(0, withoutRow)) : begun;
   return { messages: known + guessed + (holdsGroup ? visible : 0), guessed, holdsGroup };

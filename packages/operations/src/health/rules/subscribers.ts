@@ -7,9 +7,6 @@ import { summarizeFailures } from "./retries.ts";
 
 /**
  * A subscription of the topic, with its progress, its failures and its undelivered notifications.
- *
- * @param handlerComparisons for each subscriber's queue, how its handlers differ from the event
- * types that the consumer defines
  */
 export function judgeSubscriber(
   { isConfirmed, queueArn, inbox, ...shown }: SubscriptionFacts,
