@@ -87,7 +87,7 @@ export async function startWorldWithSecrets() {
   // Lambda has refused a pause, Slack has refused an alert, and the consumer cannot start.
   const pause = { audit_id: "a", paused: true, by: "hanako", at: isoTime(clock()), reason: "test" };
   const refused = { ...pause, applied: false, error: "AccessDeniedException: hushlambda" };
-  await transact(direct, [requestConsumerPause("Ops", refused)], () => 10_000);
+  await transact(direct, [requestConsumerPause({ Ops: "Ops" }, refused)], () => 10_000);
   const alerts = { version: 1, problems: "{}", busy_until: 0, error: "Error: hushslack" };
   await saveAlerts(alerts, owner);
   const crash = JSON.stringify({ errorType: "hushstart", errorMessage: "hushstart" });

@@ -1,5 +1,5 @@
 import * as domain from "@todoke/domain";
-import { createConsumer } from "./library/create-consumer.ts";
+import { createConsumer } from "todoke";
 
 /**
  * The consumer's Lambda handler. `@todoke/domain` is the app's module. It exports `events`, and any

@@ -1,7 +1,7 @@
 import { Hono } from "hono";
 import { handle } from "hono/aws-lambda";
 import { Resource } from "sst";
-import { webhook } from "./library/webhook.ts";
+import { webhook } from "todoke/send";
 
 declare module "sst" {
   export interface Resource {

@@ -1,8 +1,8 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { sleep, type TimeLeft } from "@todoke/core/base/time";
+import { withIdleLimit } from "@todoke/lambda/idle-connections";
 import { Resource } from "sst";
-import { createSubscriber } from "./library/create-subscriber.ts";
-import { withIdleLimit } from "./library/idle-connections.ts";
+import { createSubscriber } from "todoke/subscriber";
 import { createPace } from "./slack/pace.ts";
 import { postTo } from "./slack/post.ts";
 
@@ -25,6 +25,7 @@ const pace = createPace({
 /** The time left of the current invocation. Lambda runs one invocation at a time in each instance. */
 let invocationTimeLeft: TimeLeft = () => 0;
 
+/** Its receipts are stored under this `name` and in this `inbox`, so keep both. */
 const subscriber = createSubscriber({
   name: "slack",
   inbox,

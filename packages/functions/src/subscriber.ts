@@ -1,7 +1,7 @@
 import type { events } from "@todoke/domain";
 import { on } from "@todoke/domain/subscriber";
 import { Resource } from "sst";
-import { createSubscriber } from "./library/create-subscriber.ts";
+import { createSubscriber } from "todoke/subscriber";
 
 declare module "sst" {
   export interface Resource {
@@ -9,7 +9,7 @@ declare module "sst" {
   }
 }
 
-/** The subscriber of the example domain. */
+/** Its receipts are stored under this `name` and in this `inbox`, so keep both. */
 export const handler = createSubscriber<typeof events>({
   name: "subscriber",
   inbox: Resource.SubscriberInbox.name,

@@ -11,7 +11,7 @@ export async function bundleProcesses(
   names: Iterable<string>,
   outDirectory: string,
 ): Promise<Bundles> {
-  const sweeper = createRequire(import.meta.url).resolve("@todoke/functions/sweeper");
+  const sweeper = createRequire(import.meta.url).resolve("@todoke/lambda/sweeper");
   const toContestantPath = (name: string) => join(import.meta.dirname, "contestants", `${name}.ts`);
   const entries = [...names].map((name) => [
     name,

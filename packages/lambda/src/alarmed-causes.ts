@@ -34,7 +34,7 @@ export function firesActionNeeded(cause: Cause): boolean {
   const { code, severity, failed_minutes, paused_until } = cause;
   // The alarm KeepsFailing counts receives, so it can miss two cases that cause few: a fault that
   // comes and goes (`failed_minutes`), and a `load()` that asks for long pauses with `RetryAfter`
-  // (`paused_until`). These fire `ActionNeeded` too.
+  // (`paused_until`).
   const hasFewReceives =
     failed_minutes !== undefined || (code === "load_failing" && paused_until !== undefined);
   return severity !== "info" && (!HAVE_OWN_ALARM.has(code) || hasFewReceives);

@@ -55,6 +55,5 @@ const serve = handle(
 
 /** The operations API and its page. Invalid settings make the function fail at its start. */
 export const handler = async (...[event, context]: Parameters<typeof serve>) =>
-  // Only a direct invocation can be a probe: a request's body is a text inside its event. The
-  // answer says which of its resources this function can reach.
+  // Only a direct invocation can be a probe: a request's body is a text inside its event.
   readProbe(event) ? { reach: await reachAsOperator() } : serve(event, context);

@@ -12,9 +12,8 @@ import type { SQSEvent } from "aws-lambda";
 const SKIP_MILLISECONDS = 180_000;
 
 /**
- * Creates a handler that passes each batch to a live function, which is one that `sst dev` runs on
- * a developer's machine. When `sst dev` is not running, that function's stub reports a success, and
- * Lambda would delete the batch. This handler fails instead.
+ * Creates a handler that passes each batch to a live function. When `sst dev` is not running, that
+ * function's stub reports a success, and Lambda would delete the batch. This handler fails instead.
  *
  * @param target the name of the live function
  */

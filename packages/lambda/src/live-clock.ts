@@ -56,8 +56,7 @@ export async function measureInvocationTime(
   if (isBehind) return { timeLeft: reportedTimeLeft };
   // The clock is ahead. Give back the time that it has taken away.
   if (leftAtStart > 0) return { timeLeft: () => Math.max(0, timeLeft() + ahead.atLeast) };
-  // SST has cut the time left off at zero, so the real deadline is unknown. With `clockError`, the
-  // caller starts no event, and SQS delivers them again.
+  // SST has cut the time left off at zero, so the real deadline is unknown.
   return {
     timeLeft: countDown(RETRY_MILLISECONDS),
     // Viewers get only the class of an error.

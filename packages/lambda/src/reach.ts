@@ -97,7 +97,6 @@ export async function reachQueue(QueueUrl: string, use: "send" | "take"): Promis
   return deleteCheck.error === undefined && visibilityCheck ? visibilityCheck : deleteCheck;
 }
 
-/** For a resource that the function can work without. */
 export const markOptional = async (check: Promise<Reach>): Promise<Reach> => ({
   ...(await check),
   isOptional: true,

@@ -6,7 +6,9 @@ import { LINK_PREFIX, type OwnSettings, toInboxLinkName } from "./variables.ts";
 
 // Settings that the SST component, or the local system, passes to the functions as variables.
 
-const env: { readonly [Name in keyof OwnSettings]?: string | undefined } = process.env;
+// In a clone's `infra`, SST gives `process.env` a type that could not be assigned directly.
+const variables: NodeJS.Dict<string> = process.env;
+const env: { readonly [Name in keyof OwnSettings]?: string | undefined } = variables;
 const { TODOKE_RETENTION_DAYS, TODOKE_TABLE_KEYS, TODOKE_COMPONENT, TODOKE_QUEUE_URL } = env;
 
 /** The component's `retentionDays`, which it has validated. */
@@ -41,19 +43,12 @@ export function findSubscribeName(): SubscriberName | undefined {
   return { name, inbox: findLinkedTable(toInboxLinkName(name)) };
 }
 
-/**
- * Who else may publish to the topic. `shared`: another component of the app. `supplied`: any
- * program, because the app has passed the topic in. Undefined if only this component publishes to
- * it.
- */
+/** A `TopicUse`. Undefined if only this component publishes to the topic. */
 export const topicUse = (["shared", "supplied"] as const).find(
   (use) => use === env.TODOKE_TOPIC_USE,
 );
 
-/**
- * The `types` of `subscribe()`, as `formatTypesVariable` writes them: the name of the inbox, and a
- * hash of each type.
- */
+/** The `types` of `subscribe()`, as `formatTypesVariable` writes them. */
 export const typesVariable = env.TODOKE_TYPES;
 
 /** How far the local sandbox has moved the clock, in milliseconds. It can change with each invocation. */

@@ -1,3 +1,4 @@
+import { MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { operations } from "./operations.ts";
 
@@ -7,7 +8,7 @@ import { operations } from "./operations.ts";
 const MINUTES = 10;
 
 const dryRun = process.argv.includes("--dry-run");
-const end = Date.now() + MINUTES * 60_000;
+const end = Date.now() + MINUTES * MINUTE_MILLISECONDS;
 const { run, stoppedNow } = await sweep(operations, () => end - Date.now(), {
   trigger: "operator",
   dryRun,

@@ -1,6 +1,5 @@
 // Counts the requests of a webhook in CloudWatch's embedded metric format. A log line needs no
-// permission, and a refused request must not write to a queue or a table. `to` names the linked
-// component. It can be left out if only one is linked.
+// permission, and a refused request must not write to a queue or a table.
 import { areMetricsOff, metrics, WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
 import { Resource } from "sst";
 import { findLinkedComponent } from "./linked-queue.ts";
@@ -52,8 +51,8 @@ export async function countWebhookRequest(
     process.stdout.write(resultLine);
     return;
   }
-  // `localMetrics` is the URL at which the local system takes metric lines. It needs them posted,
-  // because it cannot read the output of a server that `todoke exec` runs.
+  // The local system needs the lines posted, because it cannot read the output of a server that
+  // `todoke exec` runs.
   const signal = AbortSignal.timeout(LOCAL_TIMEOUT_MILLISECONDS);
   await fetch(localMetrics, { method: "POST", body: alarmLine + resultLine, signal }).catch(
     () => {},

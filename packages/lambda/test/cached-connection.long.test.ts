@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
-import { notificationEvent } from "@todoke/functions/create-subscriber";
+import { notificationEvent } from "@todoke/lambda/create-subscriber";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
 import { buildHandlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";

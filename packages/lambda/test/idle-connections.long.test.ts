@@ -7,8 +7,8 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { probeEvent } from "@todoke/core/telemetry/probe";
-import { notificationEvent } from "@todoke/functions/create-subscriber";
-import { toLinkVariables } from "@todoke/functions/variables";
+import { notificationEvent } from "@todoke/lambda/create-subscriber";
+import { toLinkVariables } from "@todoke/lambda/variables";
 import { close, listen } from "@todoke/local/base/server";
 import { type LocalAws, startAws } from "@todoke/local/engines/aws";
 import { createTables } from "@todoke/local/engines/tables";
@@ -20,7 +20,7 @@ import { createQueueRecord } from "@todoke/testing/queue-record";
 import { type Certificate, createCertificate, startTlsFront } from "@todoke/testing/tls-front";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 
-const library = join(import.meta.dirname, "../src/library");
+const library = join(import.meta.dirname, "../src");
 const app = join(import.meta.dirname, "idle-connections.ts");
 const entries = {
   app,

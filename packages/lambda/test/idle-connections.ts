@@ -1,9 +1,9 @@
 // The app's functions in idle-connections.long.test.ts. They have no client of their own.
 import { randomUUID } from "node:crypto";
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
-import { createSubscriber } from "@todoke/functions/create-subscriber";
-import { send } from "@todoke/functions/send";
+import { createConsumer } from "@todoke/lambda/create-consumer";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
+import { send } from "@todoke/lambda/send";
 import * as z from "zod";
 
 const booked = defineEvent({

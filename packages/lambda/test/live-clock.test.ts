@@ -1,7 +1,7 @@
 // A subscriber under `sst dev`, on a laptop whose clock is wrong. todoke/test/sst-dev.test.ts has the consumer.
 import { randomUUID } from "node:crypto";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
-import { createSubscriber, notificationEvent } from "@todoke/functions/create-subscriber";
+import { createSubscriber, notificationEvent } from "@todoke/lambda/create-subscriber";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";

@@ -1,9 +1,11 @@
 // Real subscribers report warnings of lost work, and the real API shows them.
+
 import { isoTime } from "@todoke/core/base/time";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { receiptKey } from "@todoke/core/inbox/receipt";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { createLostWorkReporter } from "@todoke/core/telemetry/lost-work";
-import { createSubscriber, notificationEvent } from "@todoke/functions/create-subscriber";
+import { createSubscriber, notificationEvent } from "@todoke/lambda/create-subscriber";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { createTables } from "@todoke/local/engines/tables";
 import { startApiWorld } from "@todoke/testing/api-world";
@@ -215,7 +217,7 @@ test.each([1, 2, 3])(
   "a mark hides only what the operator saw, however late warnings are saved: seed %i",
   async (seed) => {
     const random = createSeededRandom(seed);
-    const table = { dynamodb: world.direct, tableName: "Ops", clock: () => Date.now() };
+    const table = { ...toOpsTable(world.direct, "Ops"), clock: () => Date.now() };
     const processes = [0, 1, 2].map(() => ({
       reporter: createLostWorkReporter(table, prefix),
       unsaved: [] as number[],

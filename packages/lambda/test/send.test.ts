@@ -20,8 +20,8 @@ const AS_NODE_20 = `
 
 const IMPORTS = `
   const { defineEvent } = await import("@todoke/core");
-  const { send } = await import("@todoke/functions/send");
-  const { webhook } = await import("@todoke/functions/webhook");
+  const { send } = await import("@todoke/lambda/send");
+  const { webhook } = await import("@todoke/lambda/webhook");
   const schema = { "~standard": { validate: (value) => ({ value }) } };
   const booked = defineEvent({ type: "booked", schema, eventId: ({ id }) => id });
 `;

@@ -2,7 +2,7 @@
 import { SubscribeCommand } from "@aws-sdk/client-sns";
 import { CreateQueueCommand } from "@aws-sdk/client-sqs";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
-import { createSubscriber, notificationEvent } from "@todoke/functions/create-subscriber";
+import { createSubscriber, notificationEvent } from "@todoke/lambda/create-subscriber";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { createTables } from "@todoke/local/engines/tables";
 import { startApiWorld } from "@todoke/testing/api-world";

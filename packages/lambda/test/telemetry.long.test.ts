@@ -192,7 +192,7 @@ test("the first batch replaces the stored definitions, and an unchanged one keep
 
 test("the definitions of old code that has reported late are replaced after a minute", async () => {
   let time = Date.now();
-  const table = { dynamodb: world.direct, tableName: world.host.tables.Ops, clock: () => time };
+  const table = { ...toOpsTable(world.direct, world.host.tables.Ops), clock: () => time };
   function processWith(type: string) {
     const report = createDefinitionsReporter(table, [
       { type, aliases: [], has_notification: true },

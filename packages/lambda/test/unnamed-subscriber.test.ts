@@ -1,8 +1,8 @@
 // `createSubscriber` without `name` and `inbox`. The steps share one process, as a function's calls do.
 import { execFileSync } from "node:child_process";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
-import { createSubscriber, notificationEvent } from "@todoke/functions/create-subscriber";
-import { buildSubscriberVariables } from "@todoke/functions/variables";
+import { createSubscriber, notificationEvent } from "@todoke/lambda/create-subscriber";
+import { buildSubscriberVariables } from "@todoke/lambda/variables";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
@@ -51,12 +51,12 @@ test.each([
   ["", ["subscriber_without_name", "subscriber_without_inbox"]],
   ['await trySubscriber(handler, { eventId: "A", eventType: "paid", body: {} })', []],
 ])("a program without `subscribe` that runs '%s' ends with the warnings %j", (code, warnings) => {
-  // From this folder, the program gets the same copy of `functions` as `trySubscriber` does. The
+  // From this folder, the program gets the same copy of `lambda` as `trySubscriber` does. The
   // mutation tests have two copies.
   const cwd = new URL("../../todoke", import.meta.url);
   const program = `
     const { trySubscriber } = await import("./src/test.ts");
-    const { createSubscriber } = await import("@todoke/functions/create-subscriber");
+    const { createSubscriber } = await import("@todoke/lambda/create-subscriber");
     const handler = createSubscriber({ on: async () => {} });
     ${code}`;
   const output = execFileSync(process.execPath, ["--input-type=module", "-e", program], {

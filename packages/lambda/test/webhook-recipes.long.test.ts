@@ -20,8 +20,8 @@ import { Resource } from "sst";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import * as z from "zod";
 import { signedRequest } from "../../todoke/src/try/signed-request.ts";
-import { sqs as webhooksSqs } from "../src/library/sqs.ts";
-import { webhook } from "../src/library/webhook.ts";
+import { sqs as webhooksSqs } from "../src/sqs.ts";
+import { webhook } from "../src/webhook.ts";
 
 const secret = "whsec_c2VjcmV0";
 const token = "whook_for_this_test";
@@ -80,7 +80,7 @@ async function loadPage(stage: string, edit = (code: string) => code) {
     .join("\n")
     .replaceAll('import { Resource } from "sst";', "")
     .replaceAll('"todoke"', '"@todoke/core"')
-    .replace('"todoke/send"', '"@todoke/functions/webhook"')
+    .replace('"todoke/send"', '"@todoke/lambda/webhook"')
     .replace('"todoke/test"', '"../../../todoke/src/try/signed-request.ts"');
   const folder = await mkdtemp(join(import.meta.dirname, ".page-"));
   try {

@@ -14,8 +14,8 @@ import { Resource } from "sst";
 import Stripe from "stripe";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import * as z from "zod";
-import { sqs as webhooksSqs } from "../src/library/sqs.ts";
-import { webhook } from "../src/library/webhook.ts";
+import { sqs as webhooksSqs } from "../src/sqs.ts";
+import { webhook } from "../src/webhook.ts";
 
 const secret = "whsec_for_this_test";
 

@@ -52,7 +52,7 @@ const put = (rows: Record<string, unknown>[]) => putRows(world.direct, "Processe
 
 async function record(states: readonly State[]): Promise<void> {
   if (states.includes("no_notification")) {
-    await createNoNotificationFlag(world.direct, "Ops")(() => 60_000);
+    await createNoNotificationFlag({ ...world.context, dynamodb: world.direct })(() => 60_000);
   }
   await put(states.map((state, index) => rowIn(state, `${state}-${index}`)));
 }

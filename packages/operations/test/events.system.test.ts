@@ -205,7 +205,7 @@ test("an event without a notification is final, and is never shown or counted as
   expect(world.gateway.counts().BatchGetItem).toBe(1);
   const row = buildRowWithoutNotification("silent-1");
   await Promise.all([row, receiptOf(row)].map(world.rows.putInbox));
-  await createNoNotificationFlag(world.context.dynamodb, "Ops")(() => 10_000);
+  await createNoNotificationFlag(world.context)(() => 10_000);
   const event = { event_id: "silent-1", state: "no_notification", ttl: row.ttl };
   expect(await world.get("/events/silent-1")).toMatchObject({
     event,

@@ -15,11 +15,11 @@ import {
 } from "@todoke/core/telemetry/ignored-columns";
 import { readProbe } from "@todoke/core/telemetry/probe";
 import { noCache } from "@todoke/operations/base/cache";
-import { readIgnored } from "@todoke/operations/health/read/ignored";
 import { listNewlyIgnoredTypes } from "@todoke/operations/health/rules/ignored";
+import { readIgnored } from "@todoke/operations/ignored/read";
+import { trackIgnored } from "@todoke/operations/ignored/rule";
+import { trackIgnoredTypes } from "@todoke/operations/ignored/track";
 import { toCounterPeriod } from "@todoke/operations/stats/counter-rows";
-import { trackIgnored } from "@todoke/operations/stats/ignored-types";
-import { trackIgnoredTypes } from "@todoke/sweeper/tasks/ignored-types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 

@@ -3,6 +3,7 @@ import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { kinds } from "@todoke/core/ops/kinds";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { claimNotification } from "@todoke/core/subscriber/claim";
@@ -436,8 +437,7 @@ describe.each(["subscriber.replay", "subscriber.rerun"])("%s", (action) => {
     // As in a merge, it runs without the handler before it is removed.
     for (const handlers of [[PLACED], []]) {
       const report = createProgressReporter({
-        dynamodb: world.direct,
-        tableName: "Ops",
+        ...toOpsTable(world.direct, "Ops"),
         clock: world.clock,
       });
       const finished = [{ eventSourceARN: loyalty.arn } as QueueRecord];

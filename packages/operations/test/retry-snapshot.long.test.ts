@@ -3,6 +3,7 @@ import { gunzipSync } from "node:zlib";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import { flags, kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow, putOpsItem, toOpsItem } from "@todoke/core/ops/store";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { createRetryRows, listRetryKinds, type RetryUpdate } from "@todoke/core/retrying/rows";
 import { pass } from "@todoke/local/faults/gateway";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
@@ -66,7 +67,7 @@ async function add(length: number, columns: Partial<RetryColumns>, secondsAgo = 
 }
 
 const finish = (retries: readonly RetryUpdate[]) =>
-  createRetryRows({ dynamodb: world.direct, tableName: "Ops", clock: world.clock }).remove(
+  createRetryRows({ ...toOpsTable(world.direct, "Ops"), clock: world.clock }).remove(
     retries.map(({ row }) => row),
     () => 60_000,
   );

@@ -41,7 +41,7 @@ test("events that a wrong database has dropped are restored, and a redrive check
 });
 
 test("five rollbacks without a commit are a problem, however slowly they come", async () => {
-  const instance = () => createRollbackCounter({ ...world.owner, tableName: "Ops" });
+  const instance = () => createRollbackCounter(world.owner);
   const [first, second] = [instance(), instance()];
   const rollBack = (...rolledBack: string[]) => first({ committed: [], rolledBack }, () => 30_000);
   const commit = () => second({ committed: ["any"], rolledBack: [] }, () => 30_000);
@@ -69,7 +69,7 @@ test("five rollbacks without a commit are a problem, however slowly they come", 
 });
 
 test("when a commit follows many rollbacks, the sweeper checks the dropped events once more", async () => {
-  const count = createRollbackCounter({ ...world.owner, tableName: "Ops" });
+  const count = createRollbackCounter(world.owner);
   const commit = () => count({ committed: ["any"], rolledBack: [] }, () => 30_000);
   async function drop(id: string): Promise<string> {
     world.time.ahead += 60_000;
@@ -172,7 +172,7 @@ test("a redrive of an event from another table does not wait again", async () =>
 test("on FIFO, dropped events are restored, and never redriven unasked", async () => {
   const fifo = await startDeadLetterWorld({ database, fifo: true });
   onTestFinished(fifo.stop);
-  const count = createRollbackCounter({ ...fifo.owner, tableName: "Ops" });
+  const count = createRollbackCounter(fifo.owner);
   const keys = Array.from({ length: 5 }, () => randomUUID());
   for (const key of keys) {
     const ids = { MessageGroupId: "order", MessageDeduplicationId: key };

@@ -1,4 +1,5 @@
 import { isoTime } from "@todoke/core/base/time";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { createCounters, type TypedEvent } from "@todoke/core/telemetry/counters";
 import { readKnownTypes } from "@todoke/operations/stats/known-types";
 import { createTypeSummary } from "@todoke/sweeper/tasks/known-types";
@@ -44,7 +45,7 @@ const many = <T>(length: number, make: (index: number) => T) =>
 
 /** One save of events that publish nothing. */
 async function count(at: number, as: TypedEvent["as"], eventTypes: readonly string[]) {
-  const counters = createCounters({ dynamodb: world.direct, tableName: "Ops", clock: () => at });
+  const counters = createCounters({ ...toOpsTable(world.direct, "Ops"), clock: () => at });
   const typed = eventTypes.map((eventType) => ({ eventType, as }));
   counters.add({ [as]: typed.length }, { isProgress: true, typed });
   expect(await counters.flushIfDue(() => 10_000)).toBeUndefined();

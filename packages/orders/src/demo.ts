@@ -1,4 +1,5 @@
-import type { Random } from "@todoke/core/time";
+/** Returns a number in [0, 1), as `Math.random` does. */
+type Random = () => number;
 
 /** A message for the demo, as its producer would send it. */
 export interface DemoMessage {

@@ -1,5 +1,4 @@
-import { defineEvent } from "@todoke/core";
-import { isJsonObject } from "@todoke/core/json";
+import { defineEvent } from "todoke";
 import * as z from "zod";
 
 const name = z.string().min(1);
@@ -33,7 +32,8 @@ export const documentUploaded = defineEvent({
     return `s3://${bucket.name}/${object.key}#${version || object.sequencer || object.eTag || ""}`;
   },
   // Request ids and times differ between two messages about one upload; `s3` does not.
-  identity: (record) => (isJsonObject(record) ? (record.s3 ?? null) : null),
+  identity: (record) =>
+    record && typeof record === "object" && "s3" in record ? (record.s3 ?? null) : null,
   notify: ({ s3: { bucket, object } }) => ({
     subject: "Order document uploaded",
     body: { bucket: bucket.name, key: object.key, size: object.size },

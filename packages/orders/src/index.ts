@@ -1,4 +1,4 @@
-import type { RegistryOptions } from "@todoke/core";
+import type { RegistryOptions } from "todoke";
 import { documentUploaded } from "./document-uploaded.ts";
 import { orderPaid } from "./order-paid.ts";
 import { orderPlaced } from "./order-placed.ts";

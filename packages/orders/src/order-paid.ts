@@ -1,4 +1,4 @@
-import { defineEvent } from "@todoke/core";
+import { defineEvent } from "todoke";
 import * as z from "zod";
 import { Order } from "./order.ts";
 

@@ -1,4 +1,4 @@
-import { defineEvent } from "@todoke/core";
+import { defineEvent } from "todoke";
 import { Order, orderTotal, piecesOf } from "./order.ts";
 import { OrderRecord } from "./order-record.ts";
 

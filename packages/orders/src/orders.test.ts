@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
-import { createRegistry } from "@todoke/core/event";
-import type { Json } from "@todoke/core/json";
-import { planWrites } from "@todoke/core/plan";
-import { type Preparing, prepare } from "@todoke/core/prepare";
+import type { Json } from "@todoke/core/base/json";
+import { type Preparing, prepare } from "@todoke/core/consumer/prepare";
+import { createRegistry } from "@todoke/core/definition/event";
+import { planWrites } from "@todoke/core/recording/plan";
 import { expect, test } from "vitest";
 import { demoMessage, malformed } from "./demo.ts";
 import { events, typeOf } from "./index.ts";

@@ -1,7 +1,7 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import type { NotificationHandlers } from "@todoke/core";
 import { Entity } from "electrodb";
 import { Resource } from "sst";
+import type { NotificationHandlers } from "todoke/subscriber";
 import type { events } from "./index.ts";
 
 /** How many pieces of a product are reserved: one row that many orders touch. */

@@ -1,4 +1,4 @@
-import type { Tables } from "@todoke/core";
+import type { Tables } from "todoke";
 
 /**
  * The business tables, as arguments of SST's `Dynamo`. Links, permissions and the local tables

@@ -1,6 +1,8 @@
 // Gives each Postgres client of the app one `Database`. It queues the client's transactions, and
 // ends each at its deadline. transaction.ts runs the statements.
+
 import type { Socket } from "node:net";
+import { runWithTimeout } from "@todoke/core/base/timeout";
 import { type Attempt, runAs } from "./attempt.ts";
 import type { Database, TransactionRequest, Work } from "./database.ts";
 import type { TransactionFailure } from "./failure.ts";
@@ -42,7 +44,7 @@ function createDatabase<Tx>(driver: Driver<Tx>): Database {
     const warn = request.warn ?? (() => undefined);
     const attempt: Attempt = { sockets, phase: "begin", gate: new Gate(warn), warn };
     const listSockets = watchSockets(sockets, driver.port);
-    return runWithTimeout({ driver, attempt, request, work, settingNames, listSockets });
+    return runOrAbandon({ driver, attempt, request, work, settingNames, listSockets });
   }
   return {
     transact(request, work) {
@@ -65,21 +67,15 @@ const BUSY: TransactionFailure = {
  * A COMMIT that is already on its way may still succeed after the timeout. That is safe: the retry
  * waits for the lock on the receipt, and then finds it.
  */
-async function runWithTimeout<Tx>(
+async function runOrAbandon<Tx>(
   transaction: Transaction<Tx>,
 ): Promise<TransactionFailure | undefined> {
   const { attempt, listSockets } = transaction;
   const { milliseconds } = transaction.request;
-  const timeout = Promise.withResolvers<"timeout">();
-  const timer = setTimeout(timeout.resolve, milliseconds, "timeout");
   const abandoned = Promise.withResolvers<void>();
-  // `runAs` lets the pool and the sockets tell which attempt uses them, and that the caller is not
-  // the app's function.
-  const running = runAs({ attempt, inApp: false }, () =>
-    runTransaction(transaction, abandoned.promise),
-  );
-  const result = await Promise.race([running, timeout.promise]);
-  clearTimeout(timer);
+  const run = () =>
+    runAs({ attempt, inApp: false }, () => runTransaction(transaction, abandoned.promise));
+  const result = await runWithTimeout(milliseconds, run, () => "timeout" as const);
   const wasInAppFunction = attempt.phase === "write";
   attempt.phase = "ended";
   attempt.gate.close();

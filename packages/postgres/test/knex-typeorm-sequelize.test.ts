@@ -22,7 +22,7 @@ import {
   test,
   vi,
 } from "vitest";
-import { sqs } from "../../functions/src/library/sqs.ts";
+import { sqs } from "../../lambda/src/sqs.ts";
 import { database } from "../src/pg.ts";
 import { createQueue, ROLL_BACK, rolledBack } from "./producer.ts";
 import { invoice, type SqlWorld, startSqlWorld, summarizeOutcomes } from "./world.ts";

@@ -1,4 +1,4 @@
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 import { Pool } from "pg";
 import { transaction } from "../src/pg.ts";
 

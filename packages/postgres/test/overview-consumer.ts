@@ -1,5 +1,5 @@
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { Pool } from "pg";
 import * as z from "zod";
 import { transaction } from "../src/pg.ts";

@@ -8,7 +8,7 @@ import { Resource } from "sst";
 import type { EventShape } from "todoke/send";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import type { z } from "zod";
-import { sqs } from "../../functions/src/library/sqs.ts";
+import { sqs } from "../../lambda/src/sqs.ts";
 import { database } from "../src/pg.ts";
 import * as prisma7 from "../src/prisma.ts";
 import type { SqlTransaction } from "../src/write.ts";

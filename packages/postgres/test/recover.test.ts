@@ -266,8 +266,10 @@ test("forget continues after a kill, and the sweeper brings no receipt back", as
   });
   expect(await run(FORGET)).toBe("SIGKILL:");
   stopKilling();
-  const tables = { ...table("ProcessedEvents"), inbox: "ProcessedEvents", ops: "Ops" };
-  expect(await migrateReceipts(tables, () => 60_000)).toEqual({ written: 0 });
+  const tables = { ProcessedEvents: "ProcessedEvents", Ops: "Ops" };
+  expect(await migrateReceipts({ ...table("ProcessedEvents"), tables }, () => 60_000)).toEqual({
+    written: 0,
+  });
   await send(all);
   expect(await run(FORGET)).toBe("0: 2 forgotten, 1 applied");
   await send(all);

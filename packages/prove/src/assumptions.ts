@@ -1,16 +1,6 @@
-// The judges of what Todoke expects of AWS, for `npm run prove`. Each judge reads the evidence of a
-// run, and gives the verdict of one line of the report. The local stand-ins were built on the same
-// assumptions, so only a run on AWS can confirm them.
-//
-// The evidence has snapshots of the stage: `beforeActions` from before the operator acted, and
-// `end`. `hasSettled` is false if messages or pending rows were left when the time was over. A
-// fault has "struck" an event if it has really happened. The stage has two components, one standard
-// and one FIFO. `waits` has the run's time limits. A metric is a string if CloudWatch could not be
-// read.
-//
-// A verdict is "failed" if there are `violations`, "not tried" if `untried` lists something that
-// the test needed and that did not happen, and otherwise "held". `unlessLate` turns "failed" into
-// "not tried" if the run has not settled. The table of all lines is at the end of this file.
+// The judges of what Todoke expects of AWS, for `npm run prove`. The local stand-ins were built on
+// the same assumptions, so only a run on AWS can confirm them. The table of all lines is at the end
+// of this file.
 import { asObject } from "@todoke/core/base/object";
 import type { Invocation } from "./app/note.ts";
 import {
@@ -201,15 +191,10 @@ function judgeRedelivery(evidence: Evidence): Verdict {
   const lost = invocations.flatMap(({ reader, deliveries, startedAt, failed: ids }, index) => {
     const later = invocations.slice(index + 1).filter((invocation) => invocation.reader === reader);
     // After a kill, there is no answer, and every message has failed.
-    return (
-      deliveries
-        // `ids` are the messages that the invocation has reported as failed.
-        .filter(
-          ({ messageId }) => startedAt <= lastJudgedStart && (ids?.includes(messageId) ?? true),
-        )
-        .filter(({ messageId }) => !later.some((invocation) => hasMessage(invocation, messageId)))
-        .map(({ eventId }) => eventId)
-    );
+    return deliveries
+      .filter(({ messageId }) => startedAt <= lastJudgedStart && (ids?.includes(messageId) ?? true))
+      .filter(({ messageId }) => !later.some((invocation) => hasMessage(invocation, messageId)))
+      .map(({ eventId }) => eventId);
   });
   return decideVerdict({
     violations: [formatFinding("not delivered again", lost)],

@@ -174,9 +174,7 @@ export function openStage(
     },
 
     async scan(tableName: string): Promise<Item[]> {
-      return (
-        await Array.fromAsync(scanItems({ dynamodb, tableName }, createCallOptions()))
-      ).flat();
+      return (await Array.fromAsync(scanItems(dynamodb, tableName, createCallOptions()))).flat();
     },
 
     async readTaskFailures(component: Component): Promise<TaskFailure[]> {

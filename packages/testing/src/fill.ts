@@ -9,6 +9,7 @@ import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { shardOf } from "@todoke/core/inbox/row";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { QueueReader } from "@todoke/core/ops/kinds";
+import { toOpsTable } from "@todoke/core/ops/table";
 import {
   createRetryRows,
   isUntried,
@@ -131,10 +132,7 @@ export function buildRetry(
 export async function putRetries(dynamodb: DynamoDBClient, retries: readonly RetryUpdate[]) {
   // One instance writes only so many rows in a minute.
   for (const batch of inBatches(retries, { maxEntries: 1_000 })) {
-    await createRetryRows({ dynamodb, tableName: "Ops", clock: Date.now }).save(
-      batch,
-      () => 60_000,
-    );
+    await createRetryRows(toOpsTable(dynamodb, "Ops")).save(batch, () => 60_000);
   }
 }
 
@@ -160,7 +158,7 @@ export async function putCounters(
   eventTypes: readonly string[],
   eventsOfEach = 1,
 ) {
-  const counters = createCounters({ dynamodb, tableName: "Ops", clock: () => at });
+  const counters = createCounters({ ...toOpsTable(dynamodb, "Ops"), clock: () => at });
   for (const eventType of eventTypes) {
     for (let index = 0; index < eventsOfEach; index++) {
       const typed = [{ eventType, as: "recorded" }] as const;

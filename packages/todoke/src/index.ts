@@ -6,4 +6,4 @@ export {
   type ConsumerHandler,
   type ConsumerOptions,
   createConsumer,
-} from "@todoke/functions/create-consumer";
+} from "@todoke/lambda/create-consumer";

@@ -21,6 +21,7 @@ import {
   GetQueueAttributesCommand,
   SetQueueAttributesCommand,
 } from "@aws-sdk/client-sqs";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { saveNeedsRecord } from "@todoke/core/telemetry/probe";
 import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
@@ -174,7 +175,7 @@ test("it changes no row, sends no message, runs no handler and leaves a due even
     messages: [events, deadLetters, undelivered, ...Object.values(subscriberQueues)].map(inspect),
   });
   // The first probe stores that the consumer's wrapper needs a record.
-  await saveNeedsRecord(dynamodb, "Ops", true);
+  await saveNeedsRecord(toOpsTable(dynamodb, "Ops"), true);
   const before = await everything();
   const warnings: string[] = [];
   system.onWarning(({ warning }) => warnings.push(warning));

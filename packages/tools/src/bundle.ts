@@ -12,9 +12,15 @@ process.chdir(join(import.meta.dirname, "../../.."));
 const { resolve } = createRequire(import.meta.url);
 const outDirectory = mkdtempSync(join(tmpdir(), "todoke-bundle-"));
 try {
-  const names = ["consumer", "sweeper", "subscriber", "api", "slack", "server"];
-  const entries = names.map((name) => [name, resolve(`@todoke/functions/${name}`)]);
-  const bundles = await bundleHandlers(Object.fromEntries(entries), { outDirectory });
+  const entries = {
+    consumer: resolve("@todoke/functions/consumer"),
+    sweeper: resolve("@todoke/lambda/sweeper"),
+    subscriber: resolve("@todoke/functions/subscriber"),
+    api: resolve("@todoke/lambda/api"),
+    slack: resolve("@todoke/functions/slack"),
+    server: resolve("@todoke/functions/server"),
+  };
+  const bundles = await bundleHandlers(entries, { outDirectory });
   for (const [name, { bytes, inputs }] of Object.entries(bundles)) {
     const lines = Object.entries(inputs).map(
       ([owner, size]) => `${String(size).padStart(9)}  ${owner}`,

@@ -1,5 +1,6 @@
 // The example app (`@todoke/domain`) as the local system needs it. A clone of the repository may
 // replace that package with its own.
+import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import * as demo from "@todoke/domain/demo";
 import * as declared from "@todoke/domain/tables";
@@ -20,7 +21,7 @@ export const resolveHandlerFile = (name: string): string =>
 /** The example without `infra/`: for tests, and for a configuration that cannot be loaded. */
 export const domain = {
   consumer: { module: resolveHandlerFile("consumer") },
-  sweeper: { module: resolveHandlerFile("library/sweeper") },
+  sweeper: { module: createRequire(import.meta.url).resolve("@todoke/lambda/sweeper") },
   subscribers: {
     Subscriber: { module: resolveHandlerFile("subscriber"), shownAs: subscriberName },
   },

@@ -1,7 +1,7 @@
 // Finds the example's component and subscriber among those that `infra/` declares: by their names,
 // or by their handlers if a clone has renamed them. In the local state folder, they are always
 // called `Events` and `Subscriber`.
-import { toInboxLinkName, toLinkVariables } from "@todoke/functions/variables";
+import { toInboxLinkName, toLinkVariables } from "@todoke/lambda/variables";
 import {
   type App,
   componentNameOf,

@@ -33,7 +33,7 @@ async function main(args: readonly string[]): Promise<number> {
       `No local system is running in ${resolve(state)}. Start it with npm start, or run this under sst shell for a stage.`,
     );
   }
-  const script = createRequire(import.meta.url).resolve("@todoke/functions/sweep-command");
+  const script = createRequire(import.meta.url).resolve("@todoke/lambda/sweep-command");
   const child = spawnOwn(process.execPath, [script, now ? "--now" : "--dry-run"], {
     env: { ...process.env, ...links },
     stdio: "inherit",

@@ -1,6 +1,6 @@
 // The example's API in the local system, and the domain's demo webhooks.
 import { randomBytes } from "node:crypto";
-import { toLinkVariables } from "@todoke/functions/variables";
+import { toLinkVariables } from "@todoke/lambda/variables";
 import { type App, defaultIdentity, type Route } from "@todoke/local/base/app";
 import type { DemoRequests } from "@todoke/local/commands/run";
 import type { Demo } from "@todoke/local/system/producer";

@@ -14,7 +14,7 @@ const directions = {
   api: ["core", "operations"],
   sweeper: ["core", "operations", "i18n"],
   dashboard: ["operations", "i18n", "api"],
-  functions: ["core", "operations", "i18n", "api", "sweeper"],
+  lambda: ["core", "operations", "i18n", "api", "sweeper"],
 };
 const names = Object.keys(directions);
 
@@ -59,7 +59,7 @@ test("the linter accepts an import between packages only in the direction of the
 });
 
 test("no deployed code can import the dashboard, also not by a relative path", () => {
-  const deployed = [...names, "orders", "postgres", "prove", "todoke"].filter(
+  const deployed = [...names, "functions", "orders", "postgres", "prove", "todoke"].filter(
     (name) => name !== "dashboard",
   );
   const imports = deployed.flatMap((name): Import[] => [
@@ -70,6 +70,24 @@ test("no deployed code can import the dashboard, also not by a relative path", (
   // A user's clone can have its own folder of that name.
   const usersOwn: Import = ["orders", "../../../apps/dashboard/src/schema.ts"];
   expect(findAccepted([...imports, usersOwn])).toEqual([usersOwn]);
+});
+
+test("no package of the library can import or resolve the example", () => {
+  const library = [...names, "lab", "local", "postgres", "prove", "testing", "todoke"];
+  const imports = [
+    'export { events } from "@todoke/domain";',
+    'export type { Tables } from "@todoke/domain/tables";',
+    'import "@todoke/functions/consumer";',
+    'import { send } from "../../functions/src/library/send.ts";\nexport default send;',
+    'export * from "../../orders/src/index.ts";',
+    'export const stage = await import("../../../infra/stage.ts");',
+    'export type Events = typeof import("@todoke/domain").events;',
+    'export const file = import.meta.resolve("@todoke/functions/consumer");',
+  ];
+  const inEach = (packages: string[]) =>
+    packages.flatMap((name) => imports.map((code) => [`${name}/src`, code] as const));
+  // The repository's scripts run the example.
+  expect(lint(inEach([...library, "tools"]), (one) => one).accepted).toEqual(inEach(["tools"]));
 });
 
 test("the page gets no server code, and each library stays in its package", () => {
@@ -89,6 +107,8 @@ test("the page gets no server code, and each library stays in its package", () =
     ["operations", "hono"],
     ["operations", "sst"],
     ["core", "todoke"],
+    ["lambda", "todoke/send"],
+    ["lambda", "@todoke/local/base/app"],
     ["sweeper", "@hono/zod-openapi"],
     ["api", "@aws-sdk/client-dynamodb"],
     ["sweeper", "aws-lambda", "type"],
@@ -99,14 +119,14 @@ test("the page gets no server code, and each library stays in its package", () =
 
 test("a client of Todoke's functions needs the idle limit, and one of the app does not", () => {
   const allowed = [
-    ["functions/src/library", "withIdleLimit(new SQSClient({ region }))"],
+    ["lambda/src", "withIdleLimit(new SQSClient({ region }))"],
     ["functions/src", "new DynamoDBClient()"],
     ["orders/src", "new DynamoDBClient()"],
   ] as const;
   const refused = [
-    ["functions/src/library", "new S3Client()"],
-    ["functions/src/library", "withCachedMiddleware(new SNSClient({ region }))"],
-    ["functions/src/library", "withIdleLimit(new SNSClient({ other: new STSClient() }))"],
+    ["lambda/src", "new S3Client()"],
+    ["lambda/src", "withCachedMiddleware(new SNSClient({ region }))"],
+    ["lambda/src", "withIdleLimit(new SNSClient({ other: new STSClient() }))"],
     ["core/src", "new DynamoDB()"],
     ["operations/src", "new LambdaClient()"],
     ["sweeper/src", "new CloudWatchClient()"],

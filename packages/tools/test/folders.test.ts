@@ -8,7 +8,7 @@ const orders = {
   core: "base hooks diagnostics values dynamodb messages definition inbox ops upgrades retrying recording publishing telemetry dead-letters erasing consumer sweeper sending webhooks subscriber wiring",
   i18n: "locales format",
   operations:
-    "contract base activity events retrying dead-letters stats jobs erasing lookup missed health",
+    "contract base activity events retrying dead-letters stats ignored jobs erasing lookup missed health",
   sweeper: "runner alerts tasks",
   local: "base faults engines lambda system web commands",
   dashboard: "styles settings api text state components forms layout rows pages",

@@ -8,7 +8,7 @@ const HOOK =
 
 /** The other packages are programs with their own process, such as the local system and the lab. */
 const IN_AN_APPS_PROCESS =
-  "{api,core,functions,i18n,operations,postgres,sweeper,todoke}/src/**/*.ts";
+  "{api,core,functions,i18n,lambda,operations,postgres,sweeper,todoke}/src/**/*.ts";
 
 // A hook acts on the app's whole process. If you must add one, add it to docs/adr/0022-hooks-into-node.md.
 test("only the files of core's hooks folder hook into Node", () => {

@@ -31,7 +31,7 @@ const EXCEPTIONS = {
 
 /** The files and folders whose requests are not for an item of Todoke. */
 const OTHER_REQUESTS = {
-  "functions/src/library/reach.ts": "the probes of `todoke check`",
+  "lambda/src/reach.ts": "the probes of `todoke check`",
   "local/src/engines/": "stands in for DynamoDB",
   "local/src/faults/": "stands in for DynamoDB",
   "local/src/lambda/table-names.ts": "looks at the app's requests",

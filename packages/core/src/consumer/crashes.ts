@@ -1,13 +1,19 @@
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
-import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
-import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
+import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import { kinds } from "../ops/kinds.ts";
-import { deleteOpsRow, parseOpsItem, putOpsItem, toOpsItem, toOpsKey } from "../ops/store.ts";
-import { toOpsTable } from "../ops/table.ts";
+import {
+  deleteOpsRow,
+  findOpsItems,
+  parseOpsItem,
+  putOpsItem,
+  toOpsItem,
+  toOpsKey,
+} from "../ops/store.ts";
+import type { OpsTable } from "../ops/table.ts";
 
 /**
  * Processes a batch so that a message which crashes the process cannot block the others.
@@ -111,9 +117,8 @@ export interface Crashes {
   ): Promise<void>;
 }
 
-export function createCrashes(ops: TableClient, clock: Clock): Crashes {
-  const { dynamodb, tableName } = ops;
-  const table = toOpsTable(dynamodb, tableName);
+export function createCrashes(table: OpsTable): Crashes {
+  const { dynamodb, tables, clock } = table;
   const createAbortOptions = (timeLeft: TimeLeft) => ({
     abortSignal: abortBefore(timeLeft, 1_000),
   });
@@ -134,7 +139,7 @@ export function createCrashes(ops: TableClient, clock: Clock): Crashes {
     async countCrashes(messageIds, timeLeft) {
       const keys = messageIds.map((id) => toOpsKey(kinds.crash.row(id)));
       const options = { abort: () => createAbortOptions(timeLeft).abortSignal };
-      const items = await batchGet(ops, keys, options).catch(() => []);
+      const items = await findOpsItems(keys, table, options).catch(() => []);
       const rows = items.map((item) => parseOpsItem(kinds.crash, item));
       return new Map(rows.map(({ id, crashes }) => [id, crashes]));
     },
@@ -142,7 +147,7 @@ export function createCrashes(ops: TableClient, clock: Clock): Crashes {
     async restartAfterProgress(messageId, finishedEvents, timeLeft) {
       const row = kinds.crashProgress.row(messageId);
       const putIfMoreFinished = new PutItemCommand({
-        TableName: tableName,
+        TableName: tables.Ops,
         Item: toOpsItem(row, { finished: finishedEvents }, clock()),
         ConditionExpression: "attribute_not_exists(finished) OR finished < :finished",
         ExpressionAttributeValues: { ":finished": { N: String(finishedEvents) } },

@@ -1,10 +1,9 @@
 import { limits } from "../base/limits.ts";
-import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
-import type { TableClient } from "../dynamodb/get-items.ts";
+import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { createBatchedRowReader } from "../dynamodb/read-row.ts";
 import { kinds } from "../ops/kinds.ts";
 import { putOpsItem, toOpsItem, toOpsKey } from "../ops/store.ts";
-import { toOpsTable } from "../ops/table.ts";
+import type { OpsTable } from "../ops/table.ts";
 
 /**
  * A note in the Ops table for each event with `load` that is about to commit a stored notification
@@ -27,9 +26,9 @@ export interface SqlCommits {
   has(eventId: string): Promise<boolean>;
 }
 
-export function createSqlCommits(ops: TableClient, clock: Clock, timeLeft: TimeLeft): SqlCommits {
-  const table = toOpsTable(ops.dynamodb, ops.tableName);
-  const readRow = createBatchedRowReader(ops, timeLeft);
+export function createSqlCommits(table: OpsTable, timeLeft: TimeLeft): SqlCommits {
+  const { tables, clock } = table;
+  const readRow = createBatchedRowReader(table, timeLeft);
   return {
     add(eventId) {
       const abortSignal = abortBefore(timeLeft, limits.publishReserveMilliseconds);
@@ -37,7 +36,7 @@ export function createSqlCommits(ops: TableClient, clock: Clock, timeLeft: TimeL
     },
     async has(eventId) {
       const key = toOpsKey(kinds.sqlCommit(eventId));
-      return (await readRow(ops.tableName, key)) !== undefined;
+      return (await readRow(tables.Ops, key)) !== undefined;
     },
   };
 }

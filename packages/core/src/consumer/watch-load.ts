@@ -1,6 +1,8 @@
 // Watches a call of the app's load(): its time, and mistakes that would silently give a wrong decision.
+
 import { assertNotReturned, DefinitionFault, GiveUp, NotYet, RetryAfter } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
+import { runWithTimeout } from "../base/timeout.ts";
 import { type Getter, RowUnread } from "../definition/get.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { watchDynamoDbCalls } from "../hooks/dynamodb-calls.ts";
@@ -32,29 +34,21 @@ export async function watchLoad(
   { getter, timeoutMilliseconds, warn }: Watch,
 ): Promise<unknown> {
   const controller = new AbortController();
-  const timeout = Promise.withResolvers<never>();
-  const timer = setTimeout(() => {
-    const error = createTimeoutError(timeoutMilliseconds, getter);
-    timeout.reject(error);
-    controller.abort(error);
-  }, timeoutMilliseconds);
   const call = async () => {
     try {
       return await loadAndCheck(() => load(controller.signal), getter, warn);
     } catch (cause) {
       throw new LoadFailed("", { cause });
     } finally {
-      // Suppose that a get() fails during an outage, and the app catches the error and goes on as
-      // if the row were missing. So close() throws that error again, in place of what load() has
-      // returned or thrown.
+      // Throws the error of a failed get(), in place of what load() has returned or thrown.
       await getter.close();
     }
   };
-  try {
-    return await Promise.race([timeout.promise, call()]);
-  } finally {
-    clearTimeout(timer);
-  }
+  return runWithTimeout(timeoutMilliseconds, call, () => {
+    const error = createTimeoutError(timeoutMilliseconds, getter);
+    controller.abort(error);
+    throw error;
+  });
 }
 
 function createTimeoutError(milliseconds: number, getter: Getter): Error {

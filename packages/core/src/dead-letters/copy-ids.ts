@@ -1,16 +1,14 @@
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
-import { batchGet } from "../dynamodb/get-items.ts";
 import { kinds } from "../ops/kinds.ts";
-import { putOpsItem, toOpsItem, toOpsKey } from "../ops/store.ts";
+import { findOpsItems, putOpsItem, toOpsItem, toOpsKey } from "../ops/store.ts";
 import type { DeadLetterRow } from "./row.ts";
 import { type DeadLetterTable, readDeadLetters } from "./table.ts";
 
 // A dead letter is a row in DynamoDB, and also has a copy in the SQS dead-letter queue. SQS gives
 // that copy its own message id. An item in the Ops table maps that id to the row.
 
-/** Pairs of a copy's `MessageId` and the id of its row. */
 type CopyIds = Iterable<readonly [copyId: string, rowId: string]>;
 
 /** @throws the error of DynamoDB, also when the time is up */
@@ -36,7 +34,7 @@ export async function readCopyIds(
   table: DeadLetterTable,
 ): Promise<Map<string, string>> {
   const keys = ids.map((id) => toOpsKey(kinds.copy(id)));
-  const items = await batchGet({ ...table, tableName: table.tables.Ops }, keys);
+  const items = await findOpsItems(keys, table);
   return new Map(items.map(({ copy_id, row_id }) => [copy_id?.S ?? "", row_id?.S ?? ""]));
 }
 

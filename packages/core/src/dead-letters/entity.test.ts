@@ -32,7 +32,9 @@ const row: DeadLetterRow = {
 };
 
 test("the entities have the keys and the filtered columns that items.ts writes", () => {
-  const stored = toPlain(rowWrite({ before: undefined, after: row }, "table").Put?.Item ?? {});
+  const stored = toPlain(
+    rowWrite({ before: undefined, after: row }, { TodokeDeadLetters: "table" }).Put?.Item ?? {},
+  );
   const { pk, sk, time_shard, group_shard, event_id, position } = stored;
   const keys = createConversions(DeadLetterEntity).fromComposite.toKeys({
     message_id: row.message_id,

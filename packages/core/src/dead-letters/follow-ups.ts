@@ -1,19 +1,20 @@
-// A follow-up is an event that a subscriber's handler sends. Each attempt of the handler sends it
-// again, as a new SQS message. If the follow-up is recorded, its receipt stops these copies. A
-// refused follow-up has no receipt, and its dead letter has the id of its message. So a row in the
-// Ops table maps the hash of the follow-up to that id.
-import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+// Each attempt of a subscriber's handler sends its follow-up again, as a new SQS message. If the
+// follow-up is recorded, its receipt stops these copies. A refused follow-up has no receipt, and
+// its dead letter has the id of its message. So a row in the Ops table maps the hash of the
+// follow-up to that id.
+
+import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
-import { batchGet } from "../dynamodb/get-items.ts";
+import { ignoreFailedCondition } from "../dynamodb/conditions.ts";
 import { originalMessage, readLabel } from "../messages/attributes.ts";
 import { CAUSED_BY_ATTRIBUTE, findCausedByText, withoutDepth } from "../messages/caused-by.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { QueueRecord } from "../messages/message.ts";
 import { parseStamp } from "../messages/stamp.ts";
 import { kinds } from "../ops/kinds.ts";
-import { computeOpsTtl, toOpsKey } from "../ops/store.ts";
+import { computeOpsTtl, findOpsItems, toOpsKey } from "../ops/store.ts";
 import type { DeadLetterRow } from "./row.ts";
 import type { DeadLetterTable } from "./table.ts";
 
@@ -102,7 +103,7 @@ export async function readFirstRefusedIds(
   table: DeadLetterTable,
 ): Promise<FirstRefusedIds> {
   const keys = [...indexByHash(copies).keys()].map((hash) => toOpsKey(kinds.refusedFollowUp(hash)));
-  const items = await batchGet({ ...table, tableName: table.tables.Ops }, keys, {
+  const items = await findOpsItems(keys, table, {
     abort: () => abortBefore(timeLeft, 1_000),
   });
   return new Map(
@@ -167,9 +168,9 @@ export async function removeFirstRefusedIds(
       ConditionExpression: "message_id = :id",
       ExpressionAttributeValues: { ":id": { S: firstRefusedIds.get(hash) ?? "" } },
     });
-    await dynamodb.send(command, { abortSignal: abortBefore(timeLeft, 1_000) }).catch((error) => {
-      if (!(error instanceof ConditionalCheckFailedException)) throw error;
-    });
+    await dynamodb
+      .send(command, { abortSignal: abortBefore(timeLeft, 1_000) })
+      .catch(ignoreFailedCondition);
   }
   await pMap(indexByHash(copies).keys(), remove, { concurrency: limits.concurrency });
 }

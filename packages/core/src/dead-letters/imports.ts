@@ -11,11 +11,11 @@ import {
   toOpsKey,
   updateOpsRow,
 } from "../ops/store.ts";
-import type { OpsClient, OpsTable } from "../ops/table.ts";
+import type { OpsTable } from "../ops/table.ts";
 import type { DeadLetterKind } from "./row.ts";
 
 /** @returns an empty object before the first import */
-export async function readLastImport(kind: DeadLetterKind, table: OpsClient): Promise<LastImport> {
+export async function readLastImport(kind: DeadLetterKind, table: OpsTable): Promise<LastImport> {
   const flag = flags.lastImport(kind);
   const [item = {}] = await findOpsItems([toOpsKey(flag)], table);
   return parseOpsItem(flag, item);

@@ -1,14 +1,13 @@
 // The queries of the API and the sweeper on the dead-letter table. Each function throws the error
 // of DynamoDB. The indexes are eventually consistent.
 //
-// A row's `position` is its sort key in the indexes by time and by group. Both are split into
-// shards, so a list takes one query for each partition. A `GroupCounter` counts the open rows of
-// one group in one shard, and so shows which partitions have any.
+// The indexes by time and by group are split into shards, so a list takes one query for each
+// partition. The `GroupCounter`s show which partitions have open rows.
 
 import { QueryCommand, type QueryCommandInput } from "@aws-sdk/client-dynamodb";
 import { sumCounts } from "../base/sum.ts";
 import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
-import { queryAll } from "../dynamodb/pages.ts";
+import { queryAll, queryPages } from "../dynamodb/pages.ts";
 import { type Operation, toInput } from "../dynamodb/requests.ts";
 import { DeadLetterEntity, GroupCounterEntity } from "./entity.ts";
 import {
@@ -164,23 +163,20 @@ export async function queryRows(
   const positionOf = (item: Item | undefined) => item?.position?.S ?? "";
 
   async function readPartition(query: QueryCommandInput): Promise<Item[]> {
+    const buildInput = (isFirstPage: boolean) => ({
+      ...query,
+      ProjectionExpression: "pk, #position",
+      ExpressionAttributeNames: { ...query.ExpressionAttributeNames, "#position": "position" },
+      ScanIndexForward: oldestFirst,
+      // Two more: the row at the cursor, and one that shows whether there is a next page.
+      // DynamoDB applies the limit before the filter, so further requests have none.
+      ...(isFirstPage && { Limit: limit + 2 }),
+    });
     const items: Item[] = [];
-    let ExclusiveStartKey: Item | undefined;
-    do {
-      const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(
-        new QueryCommand({
-          ...query,
-          ProjectionExpression: "pk, #position",
-          ExpressionAttributeNames: { ...query.ExpressionAttributeNames, "#position": "position" },
-          ScanIndexForward: oldestFirst,
-          // Two more: the row at the cursor, and one that shows whether there is a next page.
-          // DynamoDB applies the limit before the filter, so further requests have none.
-          ...(ExclusiveStartKey ? { ExclusiveStartKey } : { Limit: limit + 2 }),
-        }),
-      );
-      items.push(...Items.filter((item) => positionOf(item) !== cursor));
-      ExclusiveStartKey = LastEvaluatedKey;
-    } while (ExclusiveStartKey !== undefined && items.length <= limit);
+    for await (const page of queryPages(buildInput, table.dynamodb)) {
+      items.push(...page.items.filter((item) => positionOf(item) !== cursor));
+      if (items.length > limit) break;
+    }
     return items;
   }
 

@@ -1,17 +1,13 @@
 // Reads and updates the rows of the dead-letter table. items.ts has the table's layout.
+
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { limits } from "../base/limits.ts";
-import {
-  abortBefore,
-  backoffMilliseconds,
-  type Clock,
-  isoTime,
-  type TimeLeft,
-} from "../base/time.ts";
+import { abortBefore, backoffMilliseconds, isoTime, type TimeLeft } from "../base/time.ts";
 import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
-import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
+import { batchGet } from "../dynamodb/get-items.ts";
+import { pickTable, type TableHandle } from "../dynamodb/handle.ts";
 import { transact } from "../dynamodb/transaction.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import {
@@ -31,12 +27,7 @@ import {
 } from "./items.ts";
 import { bodyTtl, currentBody, type DeadLetterRow, type StoredBody, withFormer } from "./row.ts";
 
-/** What reading and writing dead letters needs. */
-export interface DeadLetterTable extends Omit<TableClient, "tableName"> {
-  /** The names as deployed. */
-  readonly tables: { readonly TodokeDeadLetters: string; readonly Ops: string };
-  readonly clock: Clock;
-}
+export type DeadLetterTable = TableHandle<"TodokeDeadLetters" | "Ops">;
 
 const BACKOFF = { baseMilliseconds: 20, capMilliseconds: 500 };
 const MAX_ATTEMPTS = 12;
@@ -45,7 +36,7 @@ const NO_DEADLINE: TimeLeft = () => Number.POSITIVE_INFINITY;
 const toKeyText = ({ pk, sk }: Item): string => `${pk?.S} ${sk?.S}`;
 
 const readItems = (keys: readonly Item[], table: DeadLetterTable, timeLeft: TimeLeft) =>
-  batchGet({ ...table, tableName: table.tables.TodokeDeadLetters }, keys, {
+  batchGet(pickTable(table, "TodokeDeadLetters"), keys, {
     abort: () => abortBefore(timeLeft, 1_000),
   });
 
@@ -99,7 +90,7 @@ export async function writesOf(
   timeLeft: TimeLeft,
   table: DeadLetterTable,
 ): Promise<TransactWriteItem[]> {
-  const { TodokeDeadLetters: tableName, Ops } = table.tables;
+  const { tables } = table;
   const counterMoves = changes.flatMap(groupMoves);
   const keys = counterMoves.map(({ row }) => counterKey(row));
   // Only `counterWrites` writes these items.
@@ -109,13 +100,11 @@ export async function writesOf(
   const now = isoTime(table.clock());
   return [
     ...changes.flatMap((change) => [
-      // `withFormer` notes the row's previous status and group, so that a job can tell what an
-      // operator saw.
-      rowWrite({ ...change, after: withFormer(change.before, change.after, now) }, tableName),
-      ...bodyWrites(change, tableName),
+      rowWrite({ ...change, after: withFormer(change.before, change.after, now) }, tables),
+      ...bodyWrites(change, tables),
     ]),
-    ...counterWrites(counterMoves, counters, tableName),
-    ...jobWrites(changes, chooseRandomShard(table), Ops),
+    ...counterWrites(counterMoves, counters, tables),
+    ...jobWrites(changes, chooseRandomShard(table), tables),
   ];
 }
 

@@ -1,6 +1,8 @@
 // Hands the app's own errors to its `onError`. Logs and rows have only their redacted texts.
+
 import { errorName, NotYet, type Thrown } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
+import { runWithTimeout } from "../base/timeout.ts";
 import { catchBackgroundErrors } from "../hooks/background-errors.ts";
 import { sourceLocation } from "./source-location.ts";
 import type { Warnings } from "./warnings.ts";
@@ -72,10 +74,10 @@ export async function reportErrors(
     const call = async () => onError(thrown.error, { eventId, eventType, willRetry });
     return catchBackgroundErrors(call, onFailure).catch(onFailure);
   });
-  const timeout = Promise.withResolvers<"late">();
   const milliseconds = Math.min(TIMEOUT_MILLISECONDS, timeLeft() - RESERVE_MILLISECONDS);
-  const timer = setTimeout(timeout.resolve, Math.max(0, milliseconds), "late");
-  const first = await Promise.race([Promise.all(calls), timeout.promise]);
-  clearTimeout(timer);
-  if (first === "late") warn?.({ code: "on_error_slow" });
+  await runWithTimeout(
+    Math.max(0, milliseconds),
+    () => Promise.all(calls),
+    () => warn?.({ code: "on_error_slow" }),
+  );
 }

@@ -37,7 +37,7 @@ test("docs/warnings.md has each warning as the table has it", async () => {
 });
 
 test("each code is used", () => {
-  const sources = globSync("packages/{core,functions,postgres}/src/**/*.ts", { cwd: root })
+  const sources = globSync("packages/{core,lambda,postgres}/src/**/*.ts", { cwd: root })
     .filter((file) => !file.endsWith(".test.ts"))
     .map((file) => read(file).replace(/^ *(\/\/|\/?\*).*/gm, ""))
     .join("\n");

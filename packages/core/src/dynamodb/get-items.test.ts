@@ -45,7 +45,10 @@ test("a request is strongly consistent, and has at most 100 different keys", asy
 });
 
 test("an unprocessed key does not restart the count of crashes", async () => {
-  expect(await createCrashes(answering(0), Date.now).countCrashes(["m"], timeLeft)).toEqual(
-    new Map([["m", 2]]),
-  );
+  expect(
+    await createCrashes({ ...answering(0), tables: { Ops: "T" }, clock: Date.now }).countCrashes(
+      ["m"],
+      timeLeft,
+    ),
+  ).toEqual(new Map([["m", 2]]));
 });

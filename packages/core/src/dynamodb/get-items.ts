@@ -1,25 +1,11 @@
-import { BatchGetItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import { BatchGetItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { limits } from "../base/limits.ts";
-import {
-  abortBefore,
-  backoffMilliseconds,
-  type Random,
-  type Sleep,
-  type TimeLeft,
-} from "../base/time.ts";
+import { abortBefore, backoffMilliseconds, type TimeLeft } from "../base/time.ts";
 import type { Item } from "./attribute-value.ts";
+import type { TableClient } from "./handle.ts";
 import { computeRowId } from "./row-id.ts";
-
-/** A table, and what is needed to call it with retries. */
-export interface TableClient {
-  readonly dynamodb: DynamoDBClient;
-  /** The deployed name. */
-  readonly tableName: string;
-  readonly sleep: Sleep;
-  readonly random: Random;
-}
 
 const BACKOFF = { baseMilliseconds: 50, capMilliseconds: 500 };
 const TRIES_WITHOUT_PROGRESS = 3;

@@ -6,29 +6,42 @@ import {
   type QueryCommandInput,
 } from "@aws-sdk/client-dynamodb";
 import type { Item } from "./attribute-value.ts";
-import type { CallOptions, NamedTable } from "./requests.ts";
+import type { CallOptions } from "./requests.ts";
 
-/** Follows a query to its last page. */
+/**
+ * Reads the pages of a query, until the caller stops. The SDK's `paginateQuery` sends the same input
+ * for each page, whereas some callers change their `Limit`.
+ */
+export async function* queryPages(
+  buildInput: (isFirstPage: boolean) => QueryCommandInput,
+  dynamodb: DynamoDBClient,
+  options?: CallOptions,
+): AsyncGenerator<{ readonly items: Item[]; readonly count: number; readonly isLast: boolean }> {
+  let ExclusiveStartKey: Item | undefined;
+  do {
+    const input = { ...buildInput(ExclusiveStartKey === undefined), ExclusiveStartKey };
+    const page = await dynamodb.send(new QueryCommand(input), options);
+    ExclusiveStartKey = page.LastEvaluatedKey;
+    yield { items: page.Items ?? [], count: page.Count ?? 0, isLast: !ExclusiveStartKey };
+  } while (ExclusiveStartKey);
+}
+
 export async function queryAll(
   input: QueryCommandInput,
   dynamodb: DynamoDBClient,
   options: CallOptions = {},
 ): Promise<{ readonly items: Item[]; readonly count: number }> {
-  const items: Item[] = [];
-  let count = 0;
-  let ExclusiveStartKey: Item | undefined;
-  do {
-    const page = await dynamodb.send(new QueryCommand({ ...input, ExclusiveStartKey }), options);
-    items.push(...(page.Items ?? []));
-    count += page.Count ?? 0;
-    ExclusiveStartKey = page.LastEvaluatedKey;
-  } while (ExclusiveStartKey !== undefined);
-  return { items, count };
+  const pages = await Array.fromAsync(queryPages(() => input, dynamodb, options));
+  return {
+    items: pages.flatMap(({ items }) => items),
+    count: pages.reduce((sum, { count }) => sum + count, 0),
+  };
 }
 
 /** All items of a table as they are stored, page by page. It is strongly consistent. */
 export async function* scanItems(
-  { dynamodb, tableName }: NamedTable,
+  dynamodb: DynamoDBClient,
+  tableName: string,
   options: CallOptions = {},
 ): AsyncGenerator<Item[]> {
   const scan = { TableName: tableName, ConsistentRead: true };

@@ -1,7 +1,8 @@
 import { errorName } from "../base/errors.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import type { Item } from "./attribute-value.ts";
-import { batchGet, type TableClient } from "./get-items.ts";
+import { batchGet } from "./get-items.ts";
+import type { TableClient } from "./handle.ts";
 import { computeRowId } from "./row-id.ts";
 
 /**

@@ -1,12 +1,4 @@
-// Turns what an ElectroDB entity builds into input for the SDK. ADR 3 says why `.go()` is not used.
-import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { toItem } from "./attribute-value.ts";
-
-export interface NamedTable {
-  readonly dynamodb: DynamoDBClient;
-  /** The deployed name. */
-  readonly tableName: string;
-}
 
 export interface CallOptions {
   readonly abortSignal?: AbortSignal;

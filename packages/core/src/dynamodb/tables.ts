@@ -116,8 +116,10 @@ export const subscriberInbox = {
   ttl: "ttl",
 } as const satisfies Table;
 
+export type OwnTable = keyof typeof ownTables;
+
 /** The deployed names of Todoke's tables. */
-export type TableNames = Readonly<Record<keyof typeof ownTables, string>>;
+export type TableNames<Name extends OwnTable = OwnTable> = Readonly<Record<Name, string>>;
 
 /** Outside AWS, each table has the name of its link. */
 export const localTableNames: TableNames = {

@@ -6,13 +6,13 @@
 import { ScanCommand, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { DeadLetterRow } from "../dead-letters/row.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
+import type { TableNames } from "../dynamodb/tables.ts";
 import { findRetryItemsOfEvent } from "../ops/by-event.ts";
 import { isRetryKind, kinds, type OpsRow } from "../ops/kinds.ts";
 import { findOpsItems, toOpsKey } from "../ops/store.ts";
-import type { OpsClient, OpsTable } from "../ops/table.ts";
+import type { OpsTable } from "../ops/table.ts";
 import { mayHaveGuessedId } from "../upgrades/queued-dead-letters.ts";
 
-/** What stands in place of an erased text. */
 export const ERASED = "…";
 
 type Path = readonly [column: string] | readonly [column: string, field: string];
@@ -66,14 +66,11 @@ export async function scanNotes(
   return { notes: Items, next: LastEvaluatedKey && toNoteKey(LastEvaluatedKey) };
 }
 
-export const findNote = async (key: NoteKey, table: OpsClient): Promise<Item | undefined> =>
+export const findNote = async (key: NoteKey, table: OpsTable): Promise<Item | undefined> =>
   (await findOpsItems([toOpsKey(key)], table))[0];
 
 /** The rows of Ops that can hold content of this dead letter. */
-export const findNotesOfDeadLetter = async (
-  row: DeadLetterRow,
-  table: OpsClient,
-): Promise<Item[]> =>
+export const findNotesOfDeadLetter = async (row: DeadLetterRow, table: OpsTable): Promise<Item[]> =>
   (await Promise.all([findOpsItems(listNoteKeys(row), table), readRetryRows(row, table)])).flat();
 
 /**
@@ -92,7 +89,7 @@ function listNoteKeys(row: DeadLetterRow): Item[] {
 }
 
 /** A retry row stays stored if SQS has given up on its message, or if its removal has failed. */
-async function readRetryRows(row: DeadLetterRow, table: OpsClient): Promise<Item[]> {
+async function readRetryRows(row: DeadLetterRow, table: OpsTable): Promise<Item[]> {
   if (row.event_id === undefined) return [];
   const items = await findRetryItemsOfEvent(row.event_id, table);
   const messageIds = [row.source_message_id, row.last_message_id];
@@ -101,7 +98,7 @@ async function readRetryRows(row: DeadLetterRow, table: OpsClient): Promise<Item
 
 /** @returns the write that erases the chosen texts of a row in Ops, or none */
 export function eraseNote(
-  TableName: string,
+  tables: TableNames<"Ops">,
   note: Item,
   isChosen: (text: string) => boolean,
 ): TransactWriteItem[] {
@@ -124,7 +121,7 @@ export function eraseNote(
     ...(removed.length > 0 ? [`REMOVE ${removed.join(", ")}`] : []),
   ];
   const Update = {
-    TableName,
+    TableName: tables.Ops,
     Key: toOpsKey(toNoteKey(note)),
     UpdateExpression: clauses.join(" "),
     ConditionExpression: paths.map((path, index) => `${path} = :seen${index}`).join(" AND "),

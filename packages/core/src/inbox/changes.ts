@@ -1,15 +1,17 @@
 // What operators and commands change in the inbox. These functions only build items: the caller
 // commits them, usually in one transaction with an audit row. Times are ISO 8601.
+
 import type { TransactWriteItem, WriteRequest } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { toInput, toPut } from "../dynamodb/requests.ts";
+import type { TableNames } from "../dynamodb/tables.ts";
 import { Inbox, Receipts } from "./entity.ts";
 import { markedReceipt, receiptKey, receiptOf } from "./receipt.ts";
 import { type InboxRow, readRow, shardOf } from "./row.ts";
 
 /** Makes a row pending until `due_at`, also a sent one. It fails if the row has changed since it was read. */
 export function claimToRepublish(
-  table: string,
+  tables: TableNames<"ProcessedEvents">,
   row: InboxRow,
   { due_at, attempts }: { readonly due_at: string; readonly attempts: number },
 ): TransactWriteItem {
@@ -27,12 +29,17 @@ export function claimToRepublish(
       const asSeen = value === undefined ? notExists(columns[name]) : eq(columns[name], value);
       return `${eq(columns.status, row.status)} AND ${asSeen} AND ${notExists(columns.erased_at)}`;
     });
-  return { Update: { ...toInput(patch, table), ReturnValuesOnConditionCheckFailure: "ALL_OLD" } };
+  return {
+    Update: {
+      ...toInput(patch, tables.ProcessedEvents),
+      ReturnValuesOnConditionCheckFailure: "ALL_OLD",
+    },
+  };
 }
 
 /** Gives a stopped row back to the sweeper. It fails unless the row still has this `parked_at`. */
 export function restartStopped(
-  table: string,
+  tables: TableNames<"ProcessedEvents">,
   { event_id, parked_at }: { readonly event_id: string; readonly parked_at: string },
   due_at: string,
 ): TransactWriteItem {
@@ -43,7 +50,12 @@ export function restartStopped(
       (columns, { eq }) =>
         `${eq(columns.status, "pending")} AND ${eq(columns.parked_at, parked_at)}`,
     );
-  return { Update: { ...toInput(patch, table), ReturnValuesOnConditionCheckFailure: "ALL_OLD" } };
+  return {
+    Update: {
+      ...toInput(patch, tables.ProcessedEvents),
+      ReturnValuesOnConditionCheckFailure: "ALL_OLD",
+    },
+  };
 }
 
 /**
@@ -53,7 +65,11 @@ export function restartStopped(
  * A pending row becomes an event without a notification, which no version publishes. It gets no
  * TTL, because its receipt would then say that it was sent.
  */
-export function eraseContent(table: string, stored: Item, erased_at: string): TransactWriteItem {
+export function eraseContent(
+  tables: TableNames<"ProcessedEvents">,
+  stored: Item,
+  erased_at: string,
+): TransactWriteItem {
   const { event_id, status } = readRow(stored);
   const isPending = status === "pending";
   const patch = Inbox.patch({ event_id })
@@ -70,7 +86,7 @@ export function eraseContent(table: string, stored: Item, erased_at: string): Tr
       (columns, { eq, ne, notExists }) =>
         `${notExists(columns.erased_at)} AND ${(isPending ? ne : eq)(columns.status, "sent")}`,
     );
-  return { Update: toInput(patch, table) };
+  return { Update: toInput(patch, tables.ProcessedEvents) };
 }
 
 /**
@@ -80,20 +96,24 @@ export function eraseContent(table: string, stored: Item, erased_at: string): Tr
  * a receipt with its fingerprint from the sweeper. Another program's row can expire without one, so
  * it needs ours.
  */
-export function markApplied(table: string, event_id: string, at: string): TransactWriteItem[] {
+export function markApplied(
+  tables: TableNames<"ProcessedEvents">,
+  event_id: string,
+  at: string,
+): TransactWriteItem[] {
   // ElectroDB's types have `check` only inside its own transactions. A delete has the same parameters.
   const hasNoRow = Inbox.delete({ event_id }).where((columns, { notExists }) =>
     notExists(columns.shard),
   );
   return [
-    { ConditionCheck: toInput(hasNoRow, table) },
-    { Put: toPut(Receipts.create(markedReceipt(event_id, at)), table) },
+    { ConditionCheck: toInput(hasNoRow, tables.ProcessedEvents) },
+    { Put: toPut(Receipts.create(markedReceipt(event_id, at)), tables.ProcessedEvents) },
   ];
 }
 
 /** Gives a row its receipt, as one entry of a BatchWriteItem. */
-export const addReceipt = (table: string, row: InboxRow): WriteRequest => ({
-  PutRequest: { Item: toPut(Receipts.put(receiptOf(row)), table).Item },
+export const addReceipt = (tables: TableNames<"ProcessedEvents">, row: InboxRow): WriteRequest => ({
+  PutRequest: { Item: toPut(Receipts.put(receiptOf(row)), tables.ProcessedEvents).Item },
 });
 
 /**
@@ -101,7 +121,7 @@ export const addReceipt = (table: string, row: InboxRow): WriteRequest => ({
  * another time. The delete of the row also fails if the row is not sent.
  */
 export function forgetEvent(
-  table: string,
+  tables: TableNames<"ProcessedEvents">,
   event_id: string,
   recordedAt: string,
 ): [receipt: TransactWriteItem, row: TransactWriteItem] {
@@ -113,5 +133,8 @@ export function forgetEvent(
     (columns, { eq, notExists }) =>
       `${notExists(columns.event_id)} OR (${eq(columns.status, "sent")} AND ${eq(columns.recorded_at, recordedAt)})`,
   );
-  return [{ Delete: toInput(receipt, table) }, { Delete: toInput(row, table) }];
+  return [
+    { Delete: toInput(receipt, tables.ProcessedEvents) },
+    { Delete: toInput(row, tables.ProcessedEvents) },
+  ];
 }

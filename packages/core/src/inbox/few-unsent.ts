@@ -1,5 +1,6 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
-import { type NamedTable, toInput } from "../dynamodb/requests.ts";
+import type { TableHandle } from "../dynamodb/handle.ts";
+import { toInput } from "../dynamodb/requests.ts";
 import { Inbox } from "./entity.ts";
 import type { IndexEntry } from "./indexes.ts";
 import { allShards, stoppedPartition } from "./row.ts";
@@ -12,11 +13,11 @@ import { allShards, stoppedPartition } from "./row.ts";
  *   An app's own role may lack the permission to scan. Any other error shows in the queries.
  */
 export async function readFewUnsent(
-  { dynamodb, tableName }: NamedTable,
+  { dynamodb, tables }: TableHandle<"ProcessedEvents">,
   limit: number,
 ): Promise<Record<"pending" | "parked", IndexEntry[]> | undefined> {
   const { index, pk, sk } = Inbox.schema.indexes.pending;
-  const scan = toInput(Inbox.scan, tableName);
+  const scan = toInput(Inbox.scan, tables.ProcessedEvents);
   const page = await dynamodb
     .send(new ScanCommand({ ...scan, IndexName: index, Limit: limit }))
     .catch(() => undefined);

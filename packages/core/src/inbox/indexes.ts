@@ -1,8 +1,10 @@
 // Queries of the inbox's two indexes: `timeline` has the events by the time of recording, and
 // `pending` the unsent ones by due time. Both hold only keys, and are eventually consistent.
+
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";
-import { type CallOptions, type NamedTable, toInput } from "../dynamodb/requests.ts";
+import type { TableHandle } from "../dynamodb/handle.ts";
+import { type CallOptions, toInput } from "../dynamodb/requests.ts";
 import { Inbox } from "./entity.ts";
 
 /** ISO 8601. Both ends are included, and a missing end is open. */
@@ -27,7 +29,6 @@ export type IndexRange = { readonly partition: string } & (
   | { readonly index: "pending"; readonly due: DueTimes }
 );
 
-/** The events of one shard that were recorded in a period. */
 export const toTimelineRange = (shard: string, period: Period = {}): IndexRange => ({
   index: "timeline",
   partition: shard,
@@ -63,7 +64,7 @@ export interface IndexPage {
 
 /** Reads one page with one call. @throws the error of DynamoDB */
 export async function queryIndex(
-  { dynamodb, tableName }: NamedTable,
+  { dynamodb, tables }: TableHandle<"ProcessedEvents">,
   range: IndexRange,
   { startKey, limit, isNewestFirst, isCount, idTerms }: PageOptions = {},
   options: CallOptions = {},
@@ -75,7 +76,7 @@ export async function queryIndex(
       )
     : unfiltered;
   const command = new QueryCommand({
-    ...toInput(query, tableName),
+    ...toInput(query, tables.ProcessedEvents),
     ScanIndexForward: !isNewestFirst,
     ExclusiveStartKey: startKey,
     Limit: limit,
@@ -115,7 +116,10 @@ export function toKeyBounds({ from, to = "~" }: Period): { first: string; last: 
 const pickLater = (a: string, b: string): string => (a > b ? a : b);
 
 /** Reads all pages, oldest first. @throws the error of DynamoDB */
-export async function queryWholeRange(inbox: NamedTable, range: IndexRange): Promise<IndexEntry[]> {
+export async function queryWholeRange(
+  inbox: TableHandle<"ProcessedEvents">,
+  range: IndexRange,
+): Promise<IndexEntry[]> {
   const pages: IndexPage[] = [];
   do pages.push(await queryIndex(inbox, range, { startKey: pages.at(-1)?.lastKey }));
   while (pages.at(-1)?.lastKey);

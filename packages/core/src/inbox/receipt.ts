@@ -1,7 +1,9 @@
-import { ConditionalCheckFailedException, PutItemCommand } from "@aws-sdk/client-dynamodb";
+import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
-import { getItems, type TableClient } from "../dynamodb/get-items.ts";
+import { isWritten } from "../dynamodb/conditions.ts";
+import { getItems } from "../dynamodb/get-items.ts";
+import type { TableClient } from "../dynamodb/handle.ts";
 import type { StoredReceipt } from "./entity.ts";
 import { type InboxRow, readRow } from "./row.ts";
 
@@ -30,7 +32,6 @@ export const receiptKey = (eventId: string): string => PREFIX + eventId;
 
 export const isReceiptKey = (key: string): boolean => key.startsWith(PREFIX);
 
-/** The receipt of an inbox row, as it is stored. */
 export const receiptOf = (row: Partial<Receipt> & Pick<Receipt, "event_id">): StoredReceipt => ({
   event_id: receiptKey(row.event_id),
   ...Object.fromEntries(RECEIPT_COLUMNS.map((column) => [column, row[column]])),
@@ -78,13 +79,7 @@ export async function putSupersededReceipt(
     Item: toItem({ ...receiptOf(readRow(row)), superseded: true }, tableName),
     ConditionExpression: "attribute_not_exists(event_id)",
   });
-  try {
-    await dynamodb.send(put, { abortSignal: abortBefore(timeLeft, 1_000) });
-    return true;
-  } catch (error) {
-    if (error instanceof ConditionalCheckFailedException) return false;
-    throw error;
-  }
+  return isWritten(dynamodb.send(put, { abortSignal: abortBefore(timeLeft, 1_000) }));
 }
 
 /**

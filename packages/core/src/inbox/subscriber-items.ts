@@ -1,29 +1,25 @@
-// What the sweeper, the API and the commands do in a subscriber's inbox. Its items are claims (an
-// attempt has taken the notification) and receipts (it is handled). The subscriber's own writes are
-// in subscriber/claim.ts, and subscriber/reopen.ts undoes its receipt for another run. Each call
-// throws the error of DynamoDB.
+// What the sweeper, the API and the commands do in a subscriber's inbox. The subscriber's own
+// writes are in subscriber/claim.ts, and subscriber/reopen.ts undoes its receipt for another run.
+// Each call throws the error of DynamoDB.
 //
 // The updates are written by hand. ElectroDB would add two columns to a receipt, which is permanent.
+
 import {
   ScanCommand,
   type ScanCommandInput,
   type TransactWriteItem,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
-import { errorName } from "../base/errors.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
-import {
-  type CallOptions,
-  type NamedTable,
-  type Operation,
-  toInput,
-} from "../dynamodb/requests.ts";
+import { isWritten } from "../dynamodb/conditions.ts";
+import type { TableClient } from "../dynamodb/handle.ts";
+import { type CallOptions, type Operation, toInput } from "../dynamodb/requests.ts";
 import { SubscriberItems } from "./entity.ts";
 
 const KEYS_ONLY = { ProjectionExpression: "event_id" };
 
 async function scanPage(
-  { dynamodb, tableName }: NamedTable,
+  { dynamodb, tableName }: TableClient,
   scan: Operation,
   page: Partial<ScanCommandInput>,
   options: CallOptions = {},
@@ -34,11 +30,11 @@ async function scanPage(
 }
 
 /** The keys of any few items. */
-export const scanSampleKeys = async (inbox: NamedTable, Limit: number): Promise<string[]> =>
+export const scanSampleKeys = async (inbox: TableClient, Limit: number): Promise<string[]> =>
   (await scanPage(inbox, SubscriberItems.scan, { ...KEYS_ONLY, Limit })).keys;
 
 /** Reads one megabyte, strongly consistent. @returns the items that have a result of `remember` or refusals */
-export function scanContent(inbox: NamedTable, afterKey: string | undefined) {
+export function scanContent(inbox: TableClient, afterKey: string | undefined) {
   const scan = SubscriberItems.scan.where(
     (columns, { exists }) => `${exists(columns.remembered)} OR ${exists(columns.refusals)}`,
   );
@@ -88,8 +84,7 @@ export function replaceRefusals(
 }
 
 /**
- * Turns a receipt into a released claim (`claimed_until` is 0), so that the notification can be
- * handled again.
+ * Turns a receipt into a released claim, so that the notification can be handled again.
  *
  * It does not delete the item, because the item's event type must stay. Two components can send
  * events with the same id, and the second type then gets another key (subscriber/key.ts). After a
@@ -111,7 +106,7 @@ export function forgetHandled(table: string, key: string, doneAt: number): Trans
 }
 
 /** Reads 1,000 items. @returns the keys of the receipts that have a TTL */
-export function scanExpiring(inbox: NamedTable, startKey: Item | undefined, options: CallOptions) {
+export function scanExpiring(inbox: TableClient, startKey: Item | undefined, options: CallOptions) {
   const scan = SubscriberItems.scan.where(
     (columns, { exists }) => `${exists(columns.done_at)} AND ${exists(columns.ttl)}`,
   );
@@ -125,7 +120,7 @@ export function scanExpiring(inbox: NamedTable, startKey: Item | undefined, opti
 
 /** Removes the TTL of a receipt. @returns false if the item is not a receipt with a TTL */
 export async function makePermanent(
-  { dynamodb, tableName }: NamedTable,
+  { dynamodb, tableName }: TableClient,
   key: string,
   options: CallOptions,
 ): Promise<boolean> {
@@ -136,11 +131,5 @@ export async function makePermanent(
     ConditionExpression: "attribute_exists(done_at) AND attribute_exists(#ttl)",
     ExpressionAttributeNames: { "#ttl": "ttl" },
   });
-  try {
-    await dynamodb.send(update, options);
-    return true;
-  } catch (error) {
-    if (errorName(error) === "ConditionalCheckFailedException") return false;
-    throw error;
-  }
+  return isWritten(dynamodb.send(update, options));
 }

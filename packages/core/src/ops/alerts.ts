@@ -2,7 +2,8 @@
 import { Entity, type EntityItem } from "electrodb";
 import { isWritten } from "../dynamodb/conditions.ts";
 import type { CallOptions } from "../dynamodb/requests.ts";
-import { keyOfFlag, type Row, sendGet, sendPut, withoutUndefined } from "./entities.ts";
+import { keyOfFlag, type Row, sendPut, toKey, withoutUndefined } from "./entities.ts";
+import { getRowByKey } from "./store.ts";
 import type { OpsTable } from "./table.ts";
 
 export const AlertsEntity = new Entity({
@@ -23,7 +24,7 @@ export const AlertsEntity = new Entity({
 export type Alerts = Row<EntityItem<typeof AlertsEntity>>;
 
 export const readAlerts = (table: OpsTable, options?: CallOptions): Promise<Alerts | undefined> =>
-  sendGet(AlertsEntity.get({}), table, options);
+  getRowByKey(toKey(AlertsEntity.get({})), table, options);
 
 /**
  * Saves `alerts` if the stored row has the previous `version`, or does not exist.

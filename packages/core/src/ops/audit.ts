@@ -5,6 +5,7 @@ import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { CustomAttributeType, Entity, type EntityItem } from "electrodb";
 import { limits } from "../base/limits.ts";
 import { toPut } from "../dynamodb/requests.ts";
+import type { TableNames } from "../dynamodb/tables.ts";
 import type { InboxRow } from "../inbox/row.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import { countAll, keyOfKind, queryNewest, type Row, withoutUndefined } from "./entities.ts";
@@ -44,13 +45,13 @@ const withTtl = (entry: AuditEntry) =>
  * A write that fails if the entry exists. That failure shows that an earlier attempt has succeeded,
  * although its response was lost.
  */
-export const addAuditEntry = (table: string, entry: AuditEntry): TransactWriteItem => ({
-  Put: toPut(AuditEntity.create(withTtl(entry)), table),
+export const addAuditEntry = (tables: TableNames<"Ops">, entry: AuditEntry): TransactWriteItem => ({
+  Put: toPut(AuditEntity.create(withTtl(entry)), tables.Ops),
 });
 
 /** {@link addAuditEntry} without its condition, for a transaction that may be repeated. */
-export const putAuditEntry = (table: string, entry: AuditEntry): TransactWriteItem => ({
-  Put: toPut(AuditEntity.put(withTtl(entry)), table),
+export const putAuditEntry = (tables: TableNames<"Ops">, entry: AuditEntry): TransactWriteItem => ({
+  Put: toPut(AuditEntity.put(withTtl(entry)), tables.Ops),
 });
 
 /**
@@ -59,13 +60,13 @@ export const putAuditEntry = (table: string, entry: AuditEntry): TransactWriteIt
  * @param now epoch milliseconds
  */
 export function useIdempotencyKey(
-  table: string,
+  tables: TableNames<"Ops">,
   actor: string,
   key: string,
   now: number,
 ): TransactWriteItem {
   const row = kinds.request.row(sha256Hex(JSON.stringify([actor, key])));
-  return putIfNew(table, toOpsItem(row, {}, now));
+  return putIfNew(tables, toOpsItem(row, {}, now));
 }
 
 /** Newest first. */

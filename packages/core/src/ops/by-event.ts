@@ -6,10 +6,9 @@ import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import type { AuditEntry } from "./audit.ts";
 import type { JobResultColumns } from "./columns.ts";
-import { toRow } from "./entities.ts";
 import { isRetryKind } from "./kinds.ts";
-import { findOpsItems } from "./store.ts";
-import type { OpsClient } from "./table.ts";
+import { findOpsItems, toRow } from "./store.ts";
+import type { OpsTable } from "./table.ts";
 
 const MAX_ROWS = 50;
 /**
@@ -23,11 +22,11 @@ export type ActionOnEvent = AuditEntry & Pick<JobResultColumns, "subscriber">;
 
 export const findActionsOnEvent = async (
   eventId: string,
-  table: OpsClient,
+  table: OpsTable,
 ): Promise<ActionOnEvent[]> => (await findItems(eventId, "audit", table)).map(toRow<ActionOnEvent>);
 
 /** The retry rows of one event, of the consumer and of all subscribers, as they are stored. */
-export const findRetryItemsOfEvent = (eventId: string, table: OpsClient): Promise<Item[]> =>
+export const findRetryItemsOfEvent = (eventId: string, table: OpsTable): Promise<Item[]> =>
   findItems(eventId, "retry", table);
 
 /**
@@ -37,7 +36,7 @@ export const findRetryItemsOfEvent = (eventId: string, table: OpsClient): Promis
 async function findItems(
   eventId: string,
   sort: "audit" | "retry",
-  table: OpsClient,
+  table: OpsTable,
 ): Promise<Item[]> {
   const { Items = [] } = await table.dynamodb.send(
     new QueryCommand({

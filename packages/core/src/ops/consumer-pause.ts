@@ -4,7 +4,9 @@ import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { Entity, type EntityItem } from "electrodb";
 import { isWritten } from "../dynamodb/conditions.ts";
 import { type CallOptions, toPut } from "../dynamodb/requests.ts";
-import { keyOfFlag, type Row, sendGet, sendUpdate, withoutUndefined } from "./entities.ts";
+import type { TableNames } from "../dynamodb/tables.ts";
+import { keyOfFlag, type Row, sendUpdate, toKey, withoutUndefined } from "./entities.ts";
+import { getRowByKey } from "./store.ts";
 import type { OpsTable } from "./table.ts";
 
 export const ConsumerPauseEntity = new Entity({
@@ -29,11 +31,14 @@ export const ConsumerPauseEntity = new Entity({
 export type ConsumerPause = Row<EntityItem<typeof ConsumerPauseEntity>>;
 
 export const readConsumerPause = (table: OpsTable): Promise<ConsumerPause | undefined> =>
-  sendGet(ConsumerPauseEntity.get({}), table);
+  getRowByKey(toKey(ConsumerPauseEntity.get({})), table);
 
 /** The write that replaces the last request, for the audit entry's transaction. */
-export const requestConsumerPause = (table: string, request: ConsumerPause): TransactWriteItem => ({
-  Put: toPut(ConsumerPauseEntity.put(withoutUndefined(request)), table),
+export const requestConsumerPause = (
+  tables: TableNames<"Ops">,
+  request: ConsumerPause,
+): TransactWriteItem => ({
+  Put: toPut(ConsumerPauseEntity.put(withoutUndefined(request)), tables.Ops),
 });
 
 /**

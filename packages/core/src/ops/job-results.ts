@@ -5,6 +5,7 @@ import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { TimeLeft } from "../base/time.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { addToCount } from "../dynamodb/expressions.ts";
+import type { TableNames } from "../dynamodb/tables.ts";
 import { transact } from "../dynamodb/transaction.ts";
 import type { JobResultColumns, OutcomeCount } from "./columns.ts";
 import { kinds } from "./kinds.ts";
@@ -18,7 +19,7 @@ import {
   toOpsKey,
   updateOpsRow,
 } from "./store.ts";
-import type { OpsClient, OpsTable, Page, Paging, Stored } from "./table.ts";
+import type { OpsTable, Page, Paging, Stored } from "./table.ts";
 
 export type JobResultRow = Stored<JobResultColumns>;
 
@@ -33,8 +34,8 @@ const toResultItem = (result: JobResultRow): Item =>
   toOpsItem(kinds.jobResult(result.job_id).row(result.id), result, Date.parse(result.at));
 
 /** A write that fails if the result exists. */
-export const addJobResult = (table: string, result: JobResultRow): TransactWriteItem =>
-  putIfNew(table, toResultItem(result));
+export const addJobResult = (tables: TableNames<"Ops">, result: JobResultRow): TransactWriteItem =>
+  putIfNew(tables, toResultItem(result));
 
 /**
  * Creates a result, or updates it. A result that {@link addJobResult} wrote keeps its other
@@ -51,8 +52,8 @@ export async function addCountedResults(
 ): Promise<void> {
   const added = results.map((result) => ({ ...result, id: result.job_id }));
   const writes = [
-    ...results.map((result) => addJobResult(tables.Ops, result)),
-    ...outcomeWrites({ added }, 0, tables.Ops),
+    ...results.map((result) => addJobResult(tables, result)),
+    ...outcomeWrites({ added }, 0, tables),
   ];
   const { kind } = await transact(dynamodb, writes, timeLeft);
   if (kind !== "committed") throw new Error(`The job's results could not be stored: ${kind}`);
@@ -70,7 +71,7 @@ export function outcomeWrites(
     replaced = [],
   }: { added: readonly CountedResult[]; replaced?: readonly CountedResult[] },
   shard: number,
-  TableName: string,
+  tables: TableNames<"Ops">,
 ): TransactWriteItem[] {
   const counts = new Map<string, { job: CountedResult; delta: number }>();
   const count = (result: CountedResult, delta: number) => {
@@ -87,7 +88,7 @@ export function outcomeWrites(
       detail,
       ttl: computeOpsTtl(row, Date.parse(job.at)),
     });
-    return { Update: { TableName, Key: toOpsKey(row), ...update } };
+    return { Update: { TableName: tables.Ops, Key: toOpsKey(row), ...update } };
   });
 }
 
@@ -95,7 +96,7 @@ export function outcomeWrites(
 export async function findJobResultIds(
   jobId: string,
   ids: readonly string[],
-  table: OpsClient,
+  table: OpsTable,
 ): Promise<Set<string>> {
   const keys = ids.map((id) => toOpsKey(kinds.jobResult(jobId).row(id)));
   const items = await findOpsItems(keys, table, { columns: ["id"] });

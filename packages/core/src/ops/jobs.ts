@@ -1,5 +1,5 @@
-// A job is an action on many events or dead letters. job-results.ts has its results. Times are
-// ISO 8601. Where the API defines the values, a column is a string.
+// The rows of jobs. job-results.ts has their results. Times are ISO 8601. Where the API defines the
+// values, a column is a string.
 
 import { type TransactWriteItem, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { CustomAttributeType, Entity, type EntityItem } from "electrodb";
@@ -8,6 +8,7 @@ import type { TimeLeft } from "../base/time.ts";
 import { toPlain } from "../dynamodb/attribute-value.ts";
 import { ignoreFailedCondition } from "../dynamodb/conditions.ts";
 import { type Operation, toInput, toPut } from "../dynamodb/requests.ts";
+import type { TableNames } from "../dynamodb/tables.ts";
 import { transact } from "../dynamodb/transaction.ts";
 import type { OutcomeCount } from "./columns.ts";
 import {
@@ -16,21 +17,17 @@ import {
   keyOfKind,
   queryNewest,
   type Row,
-  sendGet,
   toKey,
-  toRow,
   withoutUndefined,
 } from "./entities.ts";
 import { kinds } from "./kinds.ts";
-import { computeTtl, findOpsItems, toOpsItem, toOpsKey } from "./store.ts";
-import type { GetOptions, OpsClient, OpsTable, Page, Paging } from "./table.ts";
+import { computeTtl, findOpsItems, getRowByKey, toOpsItem, toOpsKey, toRow } from "./store.ts";
+import type { GetOptions, OpsTable, Page, Paging } from "./table.ts";
 
-/**
- * `list` is the index of the dead-letter list (one for each status), and `read` counts the rows
- * read from it.
- */
 interface SearchPosition {
+  /** The index of the dead-letter list. There is one list for each status. */
   readonly list: number;
+  /** How many rows were read from that list. */
   readonly read: number;
   readonly cursor?: string | undefined;
 }
@@ -84,29 +81,33 @@ export const OpenJobsEntity = new Entity({
 
 /** The writes that create a job, for its audit entry's transaction. @param request see `kinds.jobRequest` */
 export function addJob(
-  table: string,
+  tables: TableNames<"Ops">,
   job: Job,
   request: { readonly action: string },
 ): TransactWriteItem[] {
   const now = Date.parse(job.created_at);
   const ttl = computeTtl(limits.auditTtlDays, now);
   return [
-    { Put: toPut(JobEntity.put(withoutUndefined({ ...job, ttl })), table) },
-    { Put: { TableName: table, Item: toOpsItem(kinds.jobRequest.row(job.id), request, now) } },
-    { Update: toInput(OpenJobsEntity.update({}).add({ open: [job.id] }), table) },
+    { Put: toPut(JobEntity.put(withoutUndefined({ ...job, ttl })), tables.Ops) },
+    { Put: { TableName: tables.Ops, Item: toOpsItem(kinds.jobRequest.row(job.id), request, now) } },
+    { Update: toInput(OpenJobsEntity.update({}).add({ open: [job.id] }), tables.Ops) },
   ];
 }
 
 /** The writes that stop a job, for the audit entry's transaction. They fail if it has ended. */
-export function markJobStopped(table: string, id: string, at: string): TransactWriteItem[] {
+export function markJobStopped(
+  tables: TableNames<"Ops">,
+  id: string,
+  at: string,
+): TransactWriteItem[] {
   const stop = JobEntity.update({ id })
     .set({ state: "stopped", ended_at: at })
     .where(({ ended_at }, { notExists }) => notExists(ended_at));
-  return [{ Update: toInput(stop, table) }, removeFromOpen(table, id)];
+  return [{ Update: toInput(stop, tables.Ops) }, removeFromOpen(tables, id)];
 }
 
-const removeFromOpen = (table: string, id: string): TransactWriteItem => ({
-  Update: toInput(OpenJobsEntity.update({}).delete({ open: [id] }), table),
+const removeFromOpen = (tables: TableNames<"Ops">, id: string): TransactWriteItem => ({
+  Update: toInput(OpenJobsEntity.update({}).delete({ open: [id] }), tables.Ops),
 });
 
 /**
@@ -153,7 +154,7 @@ export async function endJob(
   const Update = toInput(buildLeasedUpdate(lease, end), tables.Ops);
   const { kind } = await transact(
     dynamodb,
-    [{ Update }, removeFromOpen(tables.Ops, lease.id)],
+    [{ Update }, removeFromOpen(tables, lease.id)],
     timeLeft,
   );
   if (kind !== "committed") throw new Error(`The job could not be ended: ${kind}`);
@@ -184,7 +185,7 @@ async function updateJob(
 }
 
 /** @returns the jobs that exist, in no order */
-export async function findJobs(ids: readonly string[], table: OpsClient): Promise<Job[]> {
+export async function findJobs(ids: readonly string[], table: OpsTable): Promise<Job[]> {
   const keys = ids.map((id) => toKey(JobEntity.get({ id })));
   return (await findOpsItems(keys, table)).map(toRow<Job>);
 }
@@ -192,7 +193,7 @@ export async function findJobs(ids: readonly string[], table: OpsClient): Promis
 /** @returns what {@link addJob} got, or an empty object if the job is unknown */
 export async function readJobRequest(
   id: string,
-  table: OpsClient,
+  table: OpsTable,
 ): Promise<Record<string, unknown>> {
   const [item = {}] = await findOpsItems([toOpsKey(kinds.jobRequest.row(id))], table);
   return toPlain(item);
@@ -205,8 +206,8 @@ export const countJobs = (table: OpsTable): Promise<number> => countAll(JobEntit
 
 /** Oldest first. */
 export async function listOpenJobIds(table: OpsTable, options?: GetOptions): Promise<string[]> {
-  const row = await sendGet<EntityItem<typeof OpenJobsEntity>>(
-    OpenJobsEntity.get({}),
+  const row = await getRowByKey<EntityItem<typeof OpenJobsEntity>>(
+    toKey(OpenJobsEntity.get({})),
     table,
     options,
   );

@@ -1,14 +1,15 @@
 // The sweeper looks for notifications that a subscriber has missed, by comparing events with the
 // subscriber's receipts. One row for each subscriber says how far that check has come. An event
 // counts as missed only if the subscriber was meant to get it. So the row also says since when each
-// event type has had a handler. missed/rule.ts of operations uses these times. Times are epoch
+// event type has had a handler. missed/wanted.ts of operations uses these times. Times are epoch
 // milliseconds.
 
 import { DeleteItemCommand } from "@aws-sdk/client-dynamodb";
 import { CustomAttributeType, Entity, type EntityItem } from "electrodb";
 import { queryAll } from "../dynamodb/pages.ts";
 import { toInput } from "../dynamodb/requests.ts";
-import { keyOfKind, type Row, sendPut, toRow, withoutUndefined } from "./entities.ts";
+import { keyOfKind, type Row, sendPut, withoutUndefined } from "./entities.ts";
+import { toRow } from "./store.ts";
 import type { OpsTable, Stored } from "./table.ts";
 
 /**
@@ -57,7 +58,6 @@ export const MissedCheckEntity = new Entity({
     /** Why the last run has stopped at `checked_to`. The API's `MissedCheck` explains the values. */
     hold: { type: CustomAttributeType<Hold>("string") },
     filter_read_at: { type: "number" },
-    /** Whether the subscriber has a filter. */
     has_filter: { type: "boolean" },
     types: { type: CustomAttributeType<readonly CheckedType[]>("any"), required: true },
     /**

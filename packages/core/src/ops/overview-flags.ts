@@ -3,11 +3,11 @@
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { type Alerts, AlertsEntity } from "./alerts.ts";
 import { type ConsumerPause, ConsumerPauseEntity } from "./consumer-pause.ts";
-import { toKey, toRow } from "./entities.ts";
+import { toKey } from "./entities.ts";
 import { flags } from "./kinds.ts";
-import { findOpsItems, pickOpsRow, toOpsKey } from "./store.ts";
+import { findOpsItems, pickOpsRow, toOpsKey, toRow } from "./store.ts";
 import { type SweeperState, SweeperStateEntity } from "./sweeper-state.ts";
-import type { OpsClient } from "./table.ts";
+import type { OpsTable } from "./table.ts";
 
 export type OverviewFlags = Awaited<ReturnType<typeof readOverviewFlags>>;
 
@@ -15,7 +15,7 @@ export type OverviewFlags = Awaited<ReturnType<typeof readOverviewFlags>>;
  * Reads all these rows with one call. The read is strongly consistent, so a pause shows at once. A
  * missing row is undefined.
  */
-export async function readOverviewFlags(table: OpsClient) {
+export async function readOverviewFlags(table: OpsTable) {
   const keys = {
     sweeper: toKey(SweeperStateEntity.get({})),
     consumerPause: toKey(ConsumerPauseEntity.get({})),

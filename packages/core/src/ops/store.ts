@@ -1,20 +1,25 @@
-// Reads and writes the rows of the Ops table that kinds.ts declares. Only core uses this file. A
-// module that needs a condition builds its own command, and takes the key and the TTL from here.
+// Reads rows of any kind from the Ops table, and writes those that kinds.ts declares. Only core and
+// the lab use this file. A module that needs a condition builds its own command, and takes the key
+// and the TTL from here.
+
 import {
   DeleteItemCommand,
   GetItemCommand,
   PutItemCommand,
   QueryCommand,
+  type QueryCommandInput,
   type TransactWriteItem,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds } from "../base/limits.ts";
 import { type Item, toItem, toPlain } from "../dynamodb/attribute-value.ts";
 import { batchGet, type ReadOptions } from "../dynamodb/get-items.ts";
+import { pickTable } from "../dynamodb/handle.ts";
 import { queryAll } from "../dynamodb/pages.ts";
 import type { CallOptions } from "../dynamodb/requests.ts";
+import type { TableNames } from "../dynamodb/tables.ts";
 import type { OpsKind, OpsRow } from "./kinds.ts";
-import type { GetOptions, OpsClient, OpsTable, Page, Paging, Stored } from "./table.ts";
+import type { GetOptions, OpsTable, Page, Paging, Stored } from "./table.ts";
 
 export const toOpsKey = ({ kind, id }: Pick<OpsRow, "kind" | "id">): Item => ({
   kind: { S: kind },
@@ -39,12 +44,16 @@ export const toOpsItem = <Columns extends object>(
   now: number,
 ): Item => toItem({ ...columns, kind: row.kind, id: row.id, ttl: computeOpsTtl(row, now) }, "Ops");
 
-/** @param _kind the kind that the item was read from. It gives the result its type. */
-export function parseOpsItem<Columns>(_kind: OpsKind<Columns>, item: Item): Stored<Columns> {
-  const { kind, ttl, ...columns } = item;
+/** Removes what only the table needs. The `__edb_` columns are there once an entity has updated the row. */
+export function toRow<Columns>(item: Item): Columns {
+  const { kind, ttl, __edb_e__, __edb_v__, ...columns } = item;
   // Only Todoke writes to Ops, and all rows of a kind have its columns.
-  return toPlain(columns) as Stored<Columns>;
+  return toPlain(columns) as Columns;
 }
+
+/** {@link toRow}, with the type of a kind in kinds.ts. */
+export const parseOpsItem = <Columns>(_kind: OpsKind<Columns>, item: Item): Stored<Columns> =>
+  toRow(item);
 
 /** The input of a query for all rows of a kind, in the order of their ids. */
 export const buildOpsQuery = ({ kind }: OpsKind, { tables }: OpsTable) => ({
@@ -78,28 +87,33 @@ export const buildFailingQuery = ({ kind }: OpsKind, since: string, { tables }: 
 });
 
 /** A write that fails if the row exists. @param Item from {@link toOpsItem} */
-export const putIfNew = (TableName: string, Item: Item): TransactWriteItem => ({
-  Put: { TableName, Item, ConditionExpression: "attribute_not_exists(id)" },
+export const putIfNew = (tables: TableNames<"Ops">, Item: Item): TransactWriteItem => ({
+  Put: { TableName: tables.Ops, Item, ConditionExpression: "attribute_not_exists(id)" },
 });
 
 // Each of these makes one call, and throws the error of DynamoDB.
 
-/** GetItem. It is strongly consistent by default. */
-export async function getOpsRow<Columns>(
-  row: OpsRow<Columns>,
+export async function getRowByKey<Columns>(
+  Key: Item,
   { dynamodb, tables }: OpsTable,
   { isConsistent = true, ...options }: GetOptions = {},
-): Promise<Stored<Columns> | undefined> {
-  const get = { TableName: tables.Ops, Key: toOpsKey(row), ConsistentRead: isConsistent };
+): Promise<Columns | undefined> {
+  const get = { TableName: tables.Ops, Key, ConsistentRead: isConsistent };
   const { Item } = await dynamodb.send(new GetItemCommand(get), options);
-  return Item && parseOpsItem(row, Item);
+  return Item && toRow<Columns>(Item);
 }
 
-/** PutItem. @param Item from {@link toOpsItem} */
+export const getOpsRow = <Columns>(
+  row: OpsRow<Columns>,
+  table: OpsTable,
+  options?: GetOptions,
+): Promise<Stored<Columns> | undefined> => getRowByKey(toOpsKey(row), table, options);
+
+/** @param Item from {@link toOpsItem} */
 export const putOpsItem = (Item: Item, { dynamodb, tables }: OpsTable, options?: CallOptions) =>
   dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }), options);
 
-/** PutItem for one of `flags`. It needs no time, because a flag has no TTL. */
+/** It needs no time, because a flag has no TTL. */
 export async function putFlag<Columns extends object>(
   flag: OpsRow<Columns>,
   columns: NoInfer<Columns>,
@@ -109,7 +123,7 @@ export async function putFlag<Columns extends object>(
   await putOpsItem({ ...toItem(columns, "Ops"), ...toOpsKey(flag) }, table, options);
 }
 
-/** UpdateItem. It creates the row, or keeps its other columns. @param now see {@link computeOpsTtl} */
+/** Creates the row, or keeps its other columns. @param now see {@link computeOpsTtl} */
 export async function updateOpsRow<Columns extends object>(
   row: OpsRow<Columns>,
   columns: NoInfer<Columns>,
@@ -130,7 +144,6 @@ export async function updateOpsRow<Columns extends object>(
   await dynamodb.send(update);
 }
 
-/** DeleteItem. */
 export const deleteOpsRow = (row: OpsRow, { dynamodb, tables }: OpsTable, options?: CallOptions) =>
   dynamodb.send(new DeleteItemCommand({ TableName: tables.Ops, Key: toOpsKey(row) }), options);
 
@@ -138,23 +151,30 @@ interface PageOptions extends Paging, GetOptions {
   readonly isDescending?: boolean;
 }
 
-/** Query: one page of a kind's rows, in the order of their ids. */
-export async function queryOpsRows<Columns>(
-  kind: OpsKind<Columns>,
-  table: OpsTable,
+/** One page of a kind's rows, in the order of their ids. */
+export async function queryOpsPage<Columns>(
+  input: QueryCommandInput,
+  toStartKey: (id: string) => Item,
+  { dynamodb }: OpsTable,
   { limit, cursor, isDescending = false, isConsistent = true, ...options }: PageOptions = {},
-): Promise<Page<Stored<Columns>>> {
+): Promise<Page<Columns>> {
   const query = new QueryCommand({
-    ...buildOpsQuery(kind, table),
+    ...input,
     ConsistentRead: isConsistent,
     ScanIndexForward: !isDescending,
     Limit: limit,
-    ExclusiveStartKey: cursor === undefined ? undefined : toOpsKey({ kind: kind.kind, id: cursor }),
+    ExclusiveStartKey: cursor === undefined ? undefined : toStartKey(cursor),
   });
-  const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(query, options);
-  const rows = Items.map((item) => parseOpsItem(kind, item));
-  return { rows, next_cursor: LastEvaluatedKey?.id?.S };
+  const { Items = [], LastEvaluatedKey } = await dynamodb.send(query, options);
+  return { rows: Items.map(toRow<Columns>), next_cursor: LastEvaluatedKey?.id?.S };
 }
+
+export const queryOpsRows = <Columns>(
+  kind: OpsKind<Columns>,
+  table: OpsTable,
+  options?: PageOptions,
+): Promise<Page<Stored<Columns>>> =>
+  queryOpsPage(buildOpsQuery(kind, table), (id) => toOpsKey({ ...kind, id }), table, options);
 
 // These can make several calls.
 
@@ -169,14 +189,12 @@ export async function queryAllOpsRows<Columns>(
   return items.map((item) => parseOpsItem(kind, item));
 }
 
-/** {@link batchGet} for Ops. */
 export const findOpsItems = (
   keys: readonly Item[],
-  table: OpsClient,
+  table: OpsTable,
   options?: ReadOptions,
-): Promise<Item[]> => batchGet({ ...table, tableName: table.tables.Ops }, keys, options);
+): Promise<Item[]> => batchGet(pickTable(table, "Ops"), keys, options);
 
-/** One row among the items of a batch read. */
 export function pickOpsRow<Columns>(
   row: OpsRow<Columns>,
   items: readonly Item[],

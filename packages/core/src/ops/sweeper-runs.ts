@@ -5,8 +5,8 @@ import { CustomAttributeType, Entity, type EntityItem } from "electrodb";
 import { limits } from "../base/limits.ts";
 import { queryAll } from "../dynamodb/pages.ts";
 import { type CallOptions, toInput } from "../dynamodb/requests.ts";
-import { countAll, keyOfKind, queryNewest, sendPut, toRow } from "./entities.ts";
-import { computeTtl } from "./store.ts";
+import { countAll, keyOfKind, queryNewest, sendPut } from "./entities.ts";
+import { computeTtl, toRow } from "./store.ts";
 import type { OpsTable, Page, Paging, TimeRange } from "./table.ts";
 
 /**

@@ -1,20 +1,19 @@
 // What the functions for the Ops table take and return.
+
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import type { TableClient } from "../dynamodb/get-items.ts";
+import { sleep } from "../base/time.ts";
+import type { TableHandle } from "../dynamodb/handle.ts";
 import type { CallOptions } from "../dynamodb/requests.ts";
 
-export interface OpsTable {
-  readonly dynamodb: DynamoDBClient;
-  /** The deployed name. */
-  readonly tables: { readonly Ops: string };
-}
+export type OpsTable = TableHandle<"Ops">;
 
-/** For a batch read, which retries the keys that DynamoDB leaves unread. */
-export interface OpsClient extends OpsTable, Pick<TableClient, "sleep" | "random"> {}
-
+/** For code that has no host, such as a command. It uses the machine's clock. */
 export const toOpsTable = (dynamodb: DynamoDBClient, name: string): OpsTable => ({
   dynamodb,
   tables: { Ops: name },
+  clock: Date.now,
+  sleep,
+  random: Math.random,
 });
 
 /** A row as it is read: its columns and its sort key. */

@@ -1,9 +1,11 @@
-// The backlog is the inbox rows whose notifications are not sent yet. The sweeper uses this file to
-// find the due rows, claim them, and store the result of each attempt.
+// The sweeper uses this file to find the due inbox rows, claim them, and store the result of each
+// attempt.
+
 import type { AttributeValue, BatchStatementRequest } from "@aws-sdk/client-dynamodb";
 import { printable } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
+import { pickTable } from "../dynamodb/handle.ts";
 import { type DueTimes, type PageOptions, queryIndex } from "../inbox/indexes.ts";
 import { createReadOptions, findItems } from "../inbox/reads.ts";
 import { type InboxRow, readRow, shardOf, stoppedPartition } from "../inbox/row.ts";
@@ -97,7 +99,7 @@ export interface Backlog extends Marks {
 const ERROR_LENGTH = 300;
 
 export function createBacklog(options: BacklogOptions): Backlog {
-  const { tableName, clock } = options;
+  const { tables, clock } = options;
   const runStatements = createStatementRunner(options);
 
   const query = (partition: string, due: DueTimes, page: PageOptions, timeLeft: TimeLeft) =>
@@ -113,7 +115,7 @@ export function createBacklog(options: BacklogOptions): Backlog {
     eventId: string,
     dueAt: string,
   ): BatchStatementRequest => ({
-    Statement: `UPDATE "${tableName}" ${clauses} WHERE event_id=? AND "status"='pending' AND due_at=?`,
+    Statement: `UPDATE "${tables.ProcessedEvents}" ${clauses} WHERE event_id=? AND "status"='pending' AND due_at=?`,
     Parameters: [...values, { S: eventId }, { S: dueAt }],
   });
 
@@ -134,7 +136,8 @@ export function createBacklog(options: BacklogOptions): Backlog {
     async load(keys, timeLeft) {
       // The index lists a row twice if its due time changed between two pages.
       const shards = new Map(keys.map(({ eventId, shard }) => [eventId, shard]));
-      const items = await findItems(options, [...shards.keys()], createReadOptions(timeLeft));
+      const inbox = pickTable(options, "ProcessedEvents");
+      const items = await findItems(inbox, [...shards.keys()], createReadOptions(timeLeft));
       return [...shards].flatMap(([eventId, shard]) => {
         const item = items.get(eventId);
         const row = item && readRow(item);

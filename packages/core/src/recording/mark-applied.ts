@@ -7,7 +7,8 @@ import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { asObject } from "../base/object.ts";
 import { backoffMilliseconds } from "../base/time.ts";
-import { KeysUnread, type TableClient } from "../dynamodb/get-items.ts";
+import { KeysUnread } from "../dynamodb/get-items.ts";
+import { pickTable, type TableHandle } from "../dynamodb/handle.ts";
 import { transact } from "../dynamodb/transaction.ts";
 import { markApplied } from "../inbox/changes.ts";
 import { createReadOptions, findItems } from "../inbox/reads.ts";
@@ -20,7 +21,7 @@ import { readReceipt, receiptKey } from "../inbox/receipt.ts";
  */
 export type IdState = "new" | "marked" | "recorded";
 
-export interface Marking extends TableClient {
+export interface Marking extends TableHandle<"ProcessedEvents"> {
   /** When the run began, in ISO 8601. It is the `recorded_at` of its receipts. */
   readonly at: string;
   /** Is called after each batch, with the number of its ids. */
@@ -93,7 +94,7 @@ async function markBatch(
   for (let attempt = 1; ; attempt++) {
     const idsToMark = ids.filter((id) => !stored.has(id));
     const items = [
-      ...idsToMark.flatMap((id) => markApplied(marking.tableName, id, marking.at)),
+      ...idsToMark.flatMap((id) => markApplied(marking.tables, id, marking.at)),
       ...extraWrites,
     ];
     if (items.length === 0) break;
@@ -139,7 +140,11 @@ async function readStates(
 async function readWithRetries(keys: readonly string[], marking: Marking) {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await findItems(marking, keys, createReadOptions(timeLeft));
+      return await findItems(
+        pickTable(marking, "ProcessedEvents"),
+        keys,
+        createReadOptions(timeLeft),
+      );
     } catch (error) {
       if (!isTransient(error)) throw new Error(errorText(error));
       await pauseOrGiveUp(errorText(error), attempt, marking);

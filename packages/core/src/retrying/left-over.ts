@@ -6,7 +6,7 @@ import { ignoreFailedCondition } from "../dynamodb/conditions.ts";
 import type { RetryColumns } from "../ops/columns.ts";
 import { kinds, type OpsKind, type OpsRow } from "../ops/kinds.ts";
 import { buildOpsQuery, deleteOpsRow, findOpsItems, pickOpsRow, toOpsKey } from "../ops/store.ts";
-import type { OpsClient, OpsTable, Page, Paging } from "../ops/table.ts";
+import type { OpsTable, Page, Paging } from "../ops/table.ts";
 
 export interface ExpiredRetry {
   readonly id: string;
@@ -78,7 +78,7 @@ export const toFailureNoteRow = (messageId: string): LastErrorRow =>
 /** @returns one for each row, in their order */
 export async function findLastErrors(
   rows: readonly LastErrorRow[],
-  table: OpsClient,
+  table: OpsTable,
 ): Promise<(LastError | undefined)[]> {
   const items = await findOpsItems(rows.map(toOpsKey), table);
   return rows.map((row) => pickOpsRow(row, items));

@@ -1,8 +1,8 @@
-// Reads the retry rows that rows.ts writes, also those that are no longer current. A reader is the
-// consumer or a subscriber.
+// Reads the retry rows that rows.ts writes, also those that are no longer current.
 
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";
+import { queryPages } from "../dynamodb/pages.ts";
 import type { RetryColumns } from "../ops/columns.ts";
 import { kinds, type OpsKind, type QueueReader } from "../ops/kinds.ts";
 import {
@@ -13,7 +13,7 @@ import {
   pickOpsRow,
   toOpsKey,
 } from "../ops/store.ts";
-import type { OpsClient, OpsTable, Stored } from "../ops/table.ts";
+import type { OpsTable, Stored } from "../ops/table.ts";
 import { listRetryKinds, toRetryRow } from "./rows.ts";
 
 /** What lists and the overview need. */
@@ -63,21 +63,18 @@ export async function listRetryRows(
 
 async function readShard(kind: OpsKind<RetryColumns>, limit: number, table: OpsTable) {
   const rows: StoredRetry[] = [];
-  let ExclusiveStartKey: Item | undefined;
-  do {
-    const query = new QueryCommand({
-      ...buildOpsQuery(kind, table),
-      ConsistentRead: false,
-      ProjectionExpression: COLUMNS.map((name) => `#${name}`).join(", "),
-      ExpressionAttributeNames: Object.fromEntries(COLUMNS.map((name) => [`#${name}`, name])),
-      Limit: limit - rows.length,
-      ExclusiveStartKey,
-    });
-    const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(query);
-    rows.push(...Items.map((item) => parseOpsItem(kind, sortColumns(item))));
-    ExclusiveStartKey = LastEvaluatedKey;
-  } while (ExclusiveStartKey && rows.length < limit);
-  return { rows, isCapped: ExclusiveStartKey !== undefined };
+  const buildInput = () => ({
+    ...buildOpsQuery(kind, table),
+    ConsistentRead: false,
+    ProjectionExpression: COLUMNS.map((name) => `#${name}`).join(", "),
+    ExpressionAttributeNames: Object.fromEntries(COLUMNS.map((name) => [`#${name}`, name])),
+    Limit: limit - rows.length,
+  });
+  for await (const { items, isLast } of queryPages(buildInput, table.dynamodb)) {
+    rows.push(...items.map((item) => parseOpsItem(kind, sortColumns(item))));
+    if (rows.length >= limit) return { rows, isCapped: !isLast };
+  }
+  return { rows, isCapped: false };
 }
 
 /**
@@ -94,7 +91,7 @@ function sortColumns(item: Item): Item {
 export async function findRetryRows(
   reader: QueueReader,
   ids: readonly string[],
-  table: OpsClient,
+  table: OpsTable,
 ): Promise<StoredRetry[]> {
   const keys = ids.map((id) => toOpsKey(toRetryRow(reader, id)));
   const items = await findOpsItems(keys, table, { columns: COLUMNS });
@@ -105,7 +102,7 @@ export async function findRetryRows(
 /** Reads all columns, for several readers at once. @returns a function that gives each row, if it exists */
 export async function findWholeRetryRows(
   rowsToRead: readonly { readonly reader: QueueReader; readonly id: string }[],
-  table: OpsClient,
+  table: OpsTable,
 ): Promise<(reader: QueueReader, id: string) => Stored<RetryColumns> | undefined> {
   const keys = rowsToRead.map(({ reader, id }) => toOpsKey(toRetryRow(reader, id)));
   const items = await findOpsItems(keys, table);

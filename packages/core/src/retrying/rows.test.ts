@@ -1,5 +1,6 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
+import { toOpsTable } from "../ops/table.ts";
 import { createRetryRows, listRetryKinds, toRetryRow } from "./rows.ts";
 
 const time = "2026-05-20T00:00:00.000Z";
@@ -19,7 +20,7 @@ const updates = (count: number, more = {}) =>
   }));
 
 function start(send = vi.fn(async (_: { input: object }) => ({})), clock = () => 0) {
-  const rows = createRetryRows({ dynamodb: { send } as never, tableName: "Ops", clock });
+  const rows = createRetryRows({ ...toOpsTable({ send } as never, "Ops"), clock });
   return { send, rows };
 }
 const timeLeft = () => 30_000;

@@ -73,13 +73,12 @@ const CRASHED = {
  */
 export function createBatchHandler(options: BatchContext) {
   const { opsTable, clock, onError } = options;
-  const ops = opsTable === undefined ? undefined : { ...options, tableName: opsTable };
+  const ops = opsTable === undefined ? undefined : { ...options, tables: { Ops: opsTable } };
   const subscriberName = { name: options.name, inbox: options.tableName };
   const reportProgress = ops && createProgressReporter(ops);
   const reportName = ops && createNameReporter(subscriberName, ops);
   const retryRows = ops && createRetryRows(ops);
   const lostWork = ops && createLostWorkReporter(ops, options.functionName ?? options.name);
-  // This `warn` logs each warning with `options.warn`, and also notes those that mean lost work.
   const context = { ...options, ...(lostWork && { warn: lostWork.beside(options.warn) }) };
   const { warn } = context;
   return async (records: readonly QueueRecord[], time: InvocationTime): Promise<EndOfBatch> => {
@@ -112,22 +111,17 @@ export function createBatchHandler(options: BatchContext) {
     async function deliver(delivery: Delivery): Promise<Handled["outcome"]> {
       const { record, notification, depth } = delivery;
       let hasCrashRow = false;
-      // What `dispatch` needs to know about the SQS message, and can do with it.
       const carrier: Carrier = {
         messageId: record.messageId,
         attempt: receiveCount(record) || 1,
         depth,
         isRepeated: receiveCount(record) > 1 || isResent(record),
-        // For a type without a handler: the message's retry row says whether an earlier delivery
-        // had one.
         hadHandler:
           ops && receiveCount(record) > 1
             ? () => isWantedBy(options.name, toRecordRetryRow(record), timeLeft, ops)
             : undefined,
         moveToUndelivered: (error, reason, facts) =>
           moveToUndelivered(record, error, timeLeft, context.sqs, reason, facts),
-        // `dispatch` calls this before the handler, if the previous attempt has crashed. This
-        // attempt may crash too, so the retry row is written now.
         async reportCrash() {
           hasCrashRow = true;
           const crashed = createEndOfBatch([{ ...delivery, outcome: CRASHED }], receivedAt);
@@ -149,8 +143,6 @@ export function createBatchHandler(options: BatchContext) {
       // the batch never reaches its end.
       if (hasCrashRow && outcome.kind !== "given-back")
         await retryRows?.remove([toRecordRetryRow(record)], timeLeft);
-      // The handler failed after `once` had committed. That is noted as lost work, unless the event
-      // already has such a warning, which may be its cause.
       if (outcome.kind === "done" && outcome.warning && notification) {
         const { eventId, eventType: type } = notification;
         lostWork?.noteUnlessExplained(outcome.warning, { type, eventId });
@@ -163,14 +155,12 @@ export function createBatchHandler(options: BatchContext) {
     // The result is final. No task below may throw or use up the time: SQS would deliver the whole
     // batch again.
     const end = createEndOfBatch(handled, receivedAt);
-    const appErrors = handled.flatMap((delivery) =>
-      toAppErrors(
-        delivery,
-        // `willRetry`
+    const appErrors = handled.flatMap((delivery) => {
+      const willRetry =
         delivery.outcome.kind === "given-back" &&
-          receiveCount(delivery.record) < retryPolicy.maxAttempts,
-      ),
-    );
+        receiveCount(delivery.record) < retryPolicy.maxAttempts;
+      return toAppErrors(delivery, willRetry);
+    });
     const progress = {
       finished: handled.flatMap((delivery) =>
         delivery.outcome.kind === "given-back" ? [] : delivery.record,
@@ -193,10 +183,7 @@ export function createBatchHandler(options: BatchContext) {
   };
 }
 
-/**
- * When each notification was first sent, for the rows of lost work. The time 0 means unknown: a
- * notification that an operator has sent again has a new time in SQS, but can be of any age.
- */
+/** A notification that an operator has sent again has a new time in SQS, but can be of any age. */
 const collectSentTimes = (deliveries: readonly Delivery[]): SentTimes =>
   new Map(
     deliveries.map(({ record, notification }) => [

@@ -4,9 +4,12 @@
 //
 // An item with `done_at` is a receipt. It is not reopened if its handler has called `once` or
 // `remember`, or if that is unknown. used-step.ts reads this from the item.
-import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+
+import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
-import type { CallOptions, NamedTable } from "../dynamodb/requests.ts";
+import { isFailedCondition } from "../dynamodb/conditions.ts";
+import type { TableClient } from "../dynamodb/handle.ts";
+import type { CallOptions } from "../dynamodb/requests.ts";
 import { findStepUsedBefore, findUsedStep, USED_NO_STEP, USED_STEP_COLUMNS } from "./used-step.ts";
 
 export interface Rerun {
@@ -76,7 +79,7 @@ export const waitsForRerun = ({ reopened_at, claim, done_at }: Item): boolean =>
  * @throws DynamoDB's error
  */
 export async function reopenReceipt(
-  { dynamodb, tableName }: NamedTable,
+  { dynamodb, tableName }: TableClient,
   key: string,
   rerun: Rerun & { readonly jobId: string; readonly at: number },
   options: CallOptions = {},
@@ -101,7 +104,7 @@ export async function reopenReceipt(
     await dynamodb.send(update, options);
     return "waiting";
   } catch (error) {
-    if (!(error instanceof ConditionalCheckFailedException)) throw error;
+    if (!isFailedCondition(error)) throw error;
     const result = isReopenedBy(error.Item, jobId)
       ? "started"
       : findReopenObstacle(error.Item, rerun);

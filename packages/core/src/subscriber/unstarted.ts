@@ -5,8 +5,10 @@
 //
 // Its retry row is not enough: a subscriber may have no access to Ops, and a notification that an
 // operator sends again has a new message id.
-import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+
+import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import type { TimeLeft } from "../base/time.ts";
+import { isFailedCondition } from "../dynamodb/conditions.ts";
 import { writeEach } from "../retrying/rows.ts";
 import { buildSubscriberKeys, type EventName, isOfType } from "./key.ts";
 import type { Subscriber } from "./subscriber.ts";
@@ -18,8 +20,6 @@ export const noteUnstarted = (
   { name, dynamodb, tableName }: Subscriber,
 ): Promise<void> =>
   writeEach(events, timeLeft, async (event, abortSignal) => {
-    // Two components can use one event id for different types. So an event has a second key, with
-    // its type, for the case that an item of another type has the first.
     for (const key of buildSubscriberKeys(name, event)) {
       const command = new UpdateItemCommand({
         TableName: tableName,
@@ -33,7 +33,7 @@ export const noteUnstarted = (
         await dynamodb.send(command, { abortSignal });
         return;
       } catch (error) {
-        if (!(error instanceof ConditionalCheckFailedException)) throw error;
+        if (!isFailedCondition(error)) throw error;
         if (isOfType(error.Item ?? {}, event.eventType)) return;
       }
     }

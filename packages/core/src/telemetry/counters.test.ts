@@ -1,5 +1,6 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { expect, test } from "vitest";
+import { toOpsTable } from "../ops/table.ts";
 import { createCounters } from "./counters.ts";
 
 /** One process that handles a single event at each step. @returns its writes to Ops */
@@ -13,7 +14,7 @@ async function writesFor(events: number, stepMilliseconds: number): Promise<numb
     },
     { step: "initialize" },
   );
-  const counters = createCounters({ dynamodb, tableName: "Ops", clock: () => now });
+  const counters = createCounters({ ...toOpsTable(dynamodb, "Ops"), clock: () => now });
   for (let index = 0; index < events; index++, now += stepMilliseconds) {
     counters.add({ recorded: 1, sent_consumer: 1 });
     await counters.flushIfDue(() => 10_000);
@@ -45,7 +46,7 @@ function startCounters(errorName?: string) {
       },
     { step: "initialize" },
   );
-  const counters = createCounters({ dynamodb, tableName: "Ops", clock: () => time.now });
+  const counters = createCounters({ ...toOpsTable(dynamodb, "Ops"), clock: () => time.now });
   return { counters, expressions, time };
 }
 

@@ -1,18 +1,13 @@
 // The consumer stores its definitions, and the overview compares them with the subscribers' handlers.
-// The sweeper must not ask for them with a probe, an invocation of the consumer: an app's wrapper
-// may fail on a probe, and that fires ConsumerErrors.
+// The sweeper must not ask for them with a probe: an app's wrapper may fail on a probe, and that
+// fires ConsumerErrors.
 import { isDeepStrictEqual } from "node:util";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { DefinedType, DefinitionsColumns } from "../ops/columns.ts";
 import { flags } from "../ops/kinds.ts";
 import { getOpsRow, parseOpsItem } from "../ops/store.ts";
 import type { GetOptions, OpsTable } from "../ops/table.ts";
-import {
-  createThrottle,
-  type ReportTable,
-  TIMEOUT_MILLISECONDS,
-  updateReport,
-} from "./reporting.ts";
+import { createThrottle, TIMEOUT_MILLISECONDS, updateReport } from "./reporting.ts";
 
 /** Without this pause, every batch would wait a second for a table that does not answer. */
 const RETRY_MILLISECONDS = 10_000;
@@ -28,7 +23,7 @@ const CONFIRM_AFTER_MILLISECONDS = 60_000;
  * @returns a function that stores them if that is due. It never throws.
  */
 export function createDefinitionsReporter(
-  table: ReportTable,
+  table: OpsTable,
   types: readonly DefinedType[] | undefined,
 ) {
   const throttle = createThrottle(table.clock, TIMEOUT_MILLISECONDS + 200, RETRY_MILLISECONDS);
@@ -43,7 +38,7 @@ export function createDefinitionsReporter(
 }
 
 async function saveDefinitions(
-  table: ReportTable,
+  table: OpsTable,
   types: readonly DefinedType[] | undefined,
   since: string,
 ): Promise<void> {
@@ -73,8 +68,8 @@ async function saveDefinitions(
     },
   );
   const stored = parseOpsItem(flags.definitions, Attributes).types;
-  // `since` says when a definition was first stored, and an unchanged definition keeps it. With a
-  // new time, an open problem about that definition would seem to be over.
+  // An unchanged definition keeps its `since`. With a new time, an open problem about that
+  // definition would seem to be over.
   const updated = types.map(
     (definition) =>
       stored?.find(({ since: _, ...old }) => isDeepStrictEqual(old, definition)) ?? {

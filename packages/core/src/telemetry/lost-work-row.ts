@@ -1,19 +1,18 @@
-// Lost work is a warning that a mistake in the app has lost or doubled some work. This file has the
-// row in Ops for one such problem. Several processes add their warnings to it, in any order.
-import {
-  ConditionalCheckFailedException,
-  type TransactWriteItem,
-  type UpdateItemOutput as Updated,
-} from "@aws-sdk/client-dynamodb";
+// The row in Ops for one problem of lost work. Several processes add their warnings to it, in any
+// order.
+
+import type { TransactWriteItem, UpdateItemOutput as Updated } from "@aws-sdk/client-dynamodb";
 import { errorName } from "../base/errors.ts";
 import { daysToSeconds, limits } from "../base/limits.ts";
 import { isoTime } from "../base/time.ts";
+import { isFailedCondition } from "../dynamodb/conditions.ts";
 import { queryAll } from "../dynamodb/pages.ts";
+import type { TableNames } from "../dynamodb/tables.ts";
 import type { LostWorkColumns } from "../ops/columns.ts";
 import { kinds, type OpsRow } from "../ops/kinds.ts";
 import { buildOpsQuery, computeOpsTtl, getOpsRow, parseOpsItem, toOpsKey } from "../ops/store.ts";
 import type { OpsTable, Stored } from "../ops/table.ts";
-import { type ReportTable, updateReport } from "./reporting.ts";
+import { updateReport } from "./reporting.ts";
 
 /**
  * No event shows that the app's code is fixed. So a problem ends when an operator marks it as
@@ -35,7 +34,6 @@ export interface LostWorkRow extends LostWorkColumns {
 export const computeLostWorkEnd = ({ ttl }: LostWorkRow): number =>
   (ttl - EXPIRY_MARGIN_SECONDS) * 1_000;
 
-/** `fixed_up_to`: an operator has marked the warnings up to this time as fixed. */
 export const isMarkedFixed = ({ last_at, fixed_up_to = "" }: LostWorkColumns): boolean =>
   last_at <= fixed_up_to;
 
@@ -47,10 +45,7 @@ export const isMarkedFixed = ({ last_at, fixed_up_to = "" }: LostWorkColumns): b
 export const isLostWorkOpen = (row: LostWorkRow, now: number): boolean =>
   !isMarkedFixed(row) && computeLostWorkEnd(row) > now;
 
-/**
- * Limits for `event_ids`, the row's list of affected events. Each poll of the overview reads the
- * row, so it must stay small.
- */
+/** Limits for `event_ids`. Each poll of the overview reads the row, so it must stay small. */
 export const MOST_IDS = 100;
 /** A longer event id is not listed. */
 export const ID_BYTES = 200;
@@ -75,7 +70,7 @@ const IS_OPEN = "#ttl > :ended AND (attribute_not_exists(fixed_up_to) OR fixed_u
 export async function addWarnings(
   row: OpsRow<LostWorkColumns>,
   { event_ids, ...warnings }: NewWarnings,
-  table: ReportTable,
+  table: OpsTable,
   abortSignal: AbortSignal,
 ): Promise<void> {
   const now = table.clock();
@@ -86,7 +81,7 @@ export async function addWarnings(
   /** @returns undefined if its condition fails */
   const update = (input: Parameters<typeof updateReport>[2]): Promise<Updated | undefined> =>
     updateReport(table, row, { ...input, ReturnValues: "ALL_NEW" }, abortSignal).catch((error) => {
-      if (error instanceof ConditionalCheckFailedException) return undefined;
+      if (isFailedCondition(error)) return undefined;
       // An operator's "mark as fixed" is a transaction on this row, and the SDK does not retry
       // after a conflict with it.
       if (errorName(error) === "TransactionConflictException") return update(input);
@@ -172,12 +167,12 @@ export async function findLostWork(
 
 /** The write for the audit entry's transaction. It fails if the warnings up to that time are already marked. */
 export const markLostWorkFixed = (
-  TableName: string,
+  tables: TableNames<"Ops">,
   { id }: Stored<LostWorkColumns>,
   upTo: string,
 ): TransactWriteItem => ({
   Update: {
-    TableName,
+    TableName: tables.Ops,
     Key: toOpsKey({ ...kinds.lostWork, id }),
     UpdateExpression: "SET fixed_up_to = :time",
     ConditionExpression:

@@ -4,6 +4,7 @@ import {
   type UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import { expect, test, vi } from "vitest";
+import { toOpsTable } from "../ops/table.ts";
 import { createLostWorkReporter } from "./lost-work.ts";
 
 test("a warning explains another of its event only in the same batch, and some are only logged", async () => {
@@ -12,7 +13,10 @@ test("a warning explains another of its event only in the same batch, and some a
     send: async ({ input }: UpdateItemCommand) =>
       saved.push(input.ExpressionAttributeValues?.[":code"]?.S),
   });
-  const reporter = createLostWorkReporter({ dynamodb, tableName: "Ops", clock: () => 0 }, "Mail");
+  const reporter = createLostWorkReporter(
+    { ...toOpsTable(dynamodb, "Ops"), clock: () => 0 },
+    "Mail",
+  );
   const source = { type: "order.placed", eventId: "A" };
   const failed = { code: "failed_after_once", cause: "Error" } as const;
 
@@ -36,7 +40,7 @@ test("a warning that meets an operator's mark is saved in the same batch", async
   const conflict = new TransactionConflictException({ message: "", $metadata: {} });
   const send = vi.fn().mockRejectedValueOnce(conflict).mockResolvedValue({});
   const dynamodb = Object.assign(new DynamoDBClient(), { send });
-  const reporter = createLostWorkReporter({ dynamodb, tableName: "Ops", clock: () => 0 });
+  const reporter = createLostWorkReporter({ ...toOpsTable(dynamodb, "Ops"), clock: () => 0 });
   reporter.beside(undefined)({ code: "once_repeated" });
   await reporter.save(() => 30_000);
   expect(send.mock.settledResults.map(({ type }) => type)).toEqual(["rejected", "fulfilled"]);

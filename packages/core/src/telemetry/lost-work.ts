@@ -3,6 +3,7 @@
 //
 // During a batch, `note` collects the warnings in memory, by row. Afterwards, `save` adds them to
 // the rows in Ops.
+
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
 import { printable, utf8Bytes } from "../base/text.ts";
@@ -17,8 +18,9 @@ import {
   type Warnings,
 } from "../diagnostics/warnings.ts";
 import { kinds } from "../ops/kinds.ts";
+import type { OpsTable } from "../ops/table.ts";
 import { addWarnings, ID_BYTES, MOST_IDS, type NewWarnings } from "./lost-work-row.ts";
-import { type ReportTable, TIMEOUT_MILLISECONDS } from "./reporting.ts";
+import { TIMEOUT_MILLISECONDS } from "./reporting.ts";
 import { toTypeLabel } from "./type-columns.ts";
 
 /** The pause after a failed write, so that a table that throttles does not slow each batch. */
@@ -64,7 +66,7 @@ const joinUnsaved = (first: Unsaved, later: Unsaved): Unsaved => ({
  *
  * @param subscriber undefined for the consumer
  */
-export function createLostWorkReporter(table: ReportTable, subscriber?: string) {
+export function createLostWorkReporter(table: OpsTable, subscriber?: string) {
   const { clock } = table;
   const unsaved = new Map<string, Unsaved>();
   let failedAt = Number.NEGATIVE_INFINITY;
@@ -145,9 +147,8 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
 
 function toColumns(unsaved: Unsaved, subscriber: string | undefined): NewWarnings {
   const { warning, source, firstAt, lastAt, sentAt, count } = unsaved;
-  // `text` is the warning in English, and `parts` has its variable parts, for translations. A
-  // warning's `cause` is an error of the app, which can hold any text. So it is left out of both,
-  // and stored in the column `error`.
+  // A warning's `cause` is an error of the app, which can hold any text. So it is left out of
+  // `text` and `parts`, and stored in the column `error`.
   const [shown, error] =
     "cause" in warning ? [{ ...warning, cause: "" }, warning.cause] : [warning];
   const { code, calledAt = source.definedAt, ...details } = shown;

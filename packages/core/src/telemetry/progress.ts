@@ -1,16 +1,13 @@
 // A function that reads a queue reports its progress in one row of Ops. A function that crashes,
 // hangs or is not invoked reports nothing, and the overview concludes that from the missing report.
+
 import { behindSeconds } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import type { ProgressColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
-import {
-  createThrottle,
-  type ReportTable,
-  TIMEOUT_MILLISECONDS,
-  updateReport,
-} from "./reporting.ts";
+import type { OpsTable } from "../ops/table.ts";
+import { createThrottle, TIMEOUT_MILLISECONDS, updateReport } from "./reporting.ts";
 import { type SubscriberName, toNameSet } from "./subscriber-names.ts";
 
 export interface BatchProgress {
@@ -23,10 +20,7 @@ export interface BatchProgress {
   readonly givenUp?: number;
   /** The visibility timeout of the queue. */
   readonly retrySeconds: number;
-  /**
-   * Only of a subscriber: the event types for which it has a handler, or null if one handles all
-   * types.
-   */
+  /** Only of a subscriber. */
   readonly handlers?: ProgressColumns["handlers"];
   /** Only of a subscriber: its name, with which the keys of its receipts begin, and its inbox. */
   readonly name?: SubscriberName;
@@ -54,7 +48,7 @@ export const isLate = ({ finished, retrySeconds }: BatchProgress, now: number): 
   );
 
 /** @returns the function that reports one batch; it never throws */
-export function createProgressReporter(table: ReportTable) {
+export function createProgressReporter(table: OpsTable) {
   const throttle = createThrottle(table.clock, TIMEOUT_MILLISECONDS + 200, REPEAT_MILLISECONDS);
   let lastWasLate = false;
   let lastGaveUpAll = false;
@@ -72,9 +66,8 @@ export function createProgressReporter(table: ReportTable) {
     unsavedGivenUp += givenUp;
     const wasLate = isLate(batch, table.clock());
     const gaveUpAll = givenUp === finished.length;
-    // An urgent report does not wait for the end of the pause. The first late batch is urgent. So
-    // is the first success after a batch that was all given up: without it, the subscriber would
-    // still seem to give up everything.
+    // The first late batch is urgent. So is the first success after a batch that was all given up:
+    // without it, the subscriber would still seem to give up everything.
     const isUrgent = (wasLate && !lastWasLate) || (lastGaveUpAll && !gaveUpAll);
     const save = (now: number) => {
       const setClauses = [

@@ -1,5 +1,6 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { expect, test, vi } from "vitest";
+import { toOpsTable } from "../ops/table.ts";
 import { createThrottle } from "./reporting.ts";
 import { createRollbackCounter } from "./rollbacks.ts";
 
@@ -24,7 +25,7 @@ test("the pause between commits begins only when one is saved", async () => {
   const dynamodb = new DynamoDBClient();
   const send = vi.spyOn(dynamodb, "send").mockResolvedValue();
   send.mockRejectedValueOnce(new Error("Ops is down"));
-  const count = createRollbackCounter({ dynamodb, tableName: "Ops", clock: () => 60_000 });
+  const count = createRollbackCounter({ ...toOpsTable(dynamodb, "Ops"), clock: () => 60_000 });
   for (const transaction of ["fails", "is saved", "is skipped"])
     await count({ committed: [transaction], rolledBack: [] }, () => 30_000);
   expect(send).toHaveBeenCalledTimes(2);

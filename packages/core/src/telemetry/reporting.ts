@@ -1,22 +1,13 @@
 // How a function writes a report to Ops: not too often, not too long, and never failing its batch.
-import {
-  type DynamoDBClient,
-  UpdateItemCommand,
-  type UpdateItemInput,
-} from "@aws-sdk/client-dynamodb";
+
+import { UpdateItemCommand, type UpdateItemInput } from "@aws-sdk/client-dynamodb";
 import type { Clock, TimeLeft } from "../base/time.ts";
 import { toItem } from "../dynamodb/attribute-value.ts";
 import type { OpsRow } from "../ops/kinds.ts";
 import { toOpsKey } from "../ops/store.ts";
+import type { OpsTable } from "../ops/table.ts";
 
 export const TIMEOUT_MILLISECONDS = 1_000;
-
-export interface ReportTable {
-  readonly dynamodb: DynamoDBClient;
-  /** The deployed name of Ops. */
-  readonly tableName: string;
-  readonly clock: Clock;
-}
 
 /**
  * Limits one kind of report in one process.
@@ -57,14 +48,14 @@ interface Update extends Omit<UpdateItemInput, "TableName" | "Key" | "Expression
  * @param abortSignal lets several updates share one timeout
  */
 export const updateReport = (
-  { dynamodb, tableName }: Omit<ReportTable, "clock">,
+  { dynamodb, tables }: OpsTable,
   row: OpsRow,
   { values, ...input }: Update,
   abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS),
 ) =>
   dynamodb.send(
     new UpdateItemCommand({
-      TableName: tableName,
+      TableName: tables.Ops,
       Key: toOpsKey(row),
       ExpressionAttributeValues: values && toItem(values, "Ops"),
       ...input,

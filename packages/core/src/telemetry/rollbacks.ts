@@ -4,20 +4,15 @@
 //
 // A physical copy of a server, such as a branch, looks like the original. A consumer that is
 // connected to such a copy finds no commit, and drops every such event. One event cannot show that.
-// So a row in Ops counts the rollbacks since the last commit (`committed_at`): `stamps` has the
-// first few of these transactions, and `since` the time of the first.
-import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
+// So a row in Ops counts the rollbacks since the last commit.
+
 import { isoTime, type TimeLeft } from "../base/time.ts";
+import { isWritten } from "../dynamodb/conditions.ts";
 import type { RollbackColumns } from "../ops/columns.ts";
 import { flags } from "../ops/kinds.ts";
 import { getOpsRow } from "../ops/store.ts";
 import type { GetOptions, OpsTable } from "../ops/table.ts";
-import {
-  createThrottle,
-  type ReportTable,
-  TIMEOUT_MILLISECONDS,
-  updateReport,
-} from "./reporting.ts";
+import { createThrottle, TIMEOUT_MILLISECONDS, updateReport } from "./reporting.ts";
 
 /** This many rollbacks in a row are a problem. An app can roll back a few times before it commits. */
 const MANY = 5;
@@ -39,7 +34,7 @@ export interface Ended {
 }
 
 /** @returns the function that saves a batch's result; it never throws */
-export function createRollbackCounter(table: ReportTable) {
+export function createRollbackCounter(table: OpsTable) {
   // Saving a commit can take two calls.
   const neededMilliseconds = 3 * TIMEOUT_MILLISECONDS;
   const throttleRollbacks = createThrottle(table.clock, neededMilliseconds);
@@ -67,7 +62,7 @@ export function createRollbackCounter(table: ReportTable) {
 async function saveRollbacks(
   transactions: readonly string[],
   now: number,
-  table: ReportTable,
+  table: OpsTable,
 ): Promise<void> {
   if (transactions.length === 0) return;
   await updateRollbacks(table, {
@@ -89,7 +84,7 @@ async function saveRollbacks(
  * sweeper to check the events again that were dropped between `recheck_from` and `recheck_to`. So
  * the problem never ends without that recheck.
  */
-async function saveCommit(now: number, table: ReportTable): Promise<void> {
+async function saveCommit(now: number, table: OpsTable): Promise<void> {
   const hadFewRollbacks = await updateRollbacks(table, {
     change: "SET committed_at = :now REMOVE stamps, since",
     condition: HAS_FEW,
@@ -109,8 +104,7 @@ async function saveCommit(now: number, table: ReportTable): Promise<void> {
  *
  * @param to `recheck_to` as it was read. If more events were dropped since, the request stays.
  */
-export async function endRecheck(to: string, { dynamodb, tables }: OpsTable): Promise<void> {
-  const table = { dynamodb, tableName: tables.Ops };
+export async function endRecheck(to: string, table: OpsTable): Promise<void> {
   await updateRollbacks(table, {
     change: "REMOVE recheck_from, recheck_to",
     condition: "recheck_to = :to",
@@ -126,20 +120,11 @@ interface Update {
 
 /** @returns false if the condition has failed */
 async function updateRollbacks(
-  table: Omit<ReportTable, "clock">,
+  table: OpsTable,
   { change, condition, values }: Update,
 ): Promise<boolean> {
-  try {
-    await updateReport(table, flags.rollbacks, {
-      UpdateExpression: change,
-      ConditionExpression: condition,
-      values,
-    });
-    return true;
-  } catch (error) {
-    if (error instanceof ConditionalCheckFailedException) return false;
-    throw error;
-  }
+  const update = { UpdateExpression: change, ConditionExpression: condition, values };
+  return isWritten(updateReport(table, flags.rollbacks, update));
 }
 
 export const readRollbacks = (

@@ -8,12 +8,7 @@ import type { Signal } from "../ops/columns.ts";
 import { kinds } from "../ops/kinds.ts";
 import { computeOpsTtl, getOpsRow } from "../ops/store.ts";
 import type { OpsTable } from "../ops/table.ts";
-import {
-  createThrottle,
-  type ReportTable,
-  TIMEOUT_MILLISECONDS,
-  updateReport,
-} from "./reporting.ts";
+import { createThrottle, TIMEOUT_MILLISECONDS, updateReport } from "./reporting.ts";
 
 /** A failure after this long a pause begins a new outage. */
 const PAUSE_MILLISECONDS = (limits.visibilitySeconds + 60) * 1_000;
@@ -21,13 +16,13 @@ const PAUSE_MILLISECONDS = (limits.visibilitySeconds + 60) * 1_000;
 const REPEAT_MILLISECONDS = 3_000;
 
 /** @returns the function that saves an error of SNS; it never throws */
-export function createSnsSignal(table: ReportTable) {
+export function createSnsSignal(table: OpsTable) {
   const throttle = createThrottle(table.clock, 2 * TIMEOUT_MILLISECONDS, REPEAT_MILLISECONDS);
   return (error: string, timeLeft: TimeLeft): Promise<void> =>
     throttle(timeLeft, (now) => saveSignal(error, now, table));
 }
 
-async function saveSignal(error: string, now: number, table: ReportTable) {
+async function saveSignal(error: string, now: number, table: OpsTable) {
   const row = kinds.consumerSignal.row("sns");
   const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
   const values = {
@@ -47,8 +42,8 @@ async function saveSignal(error: string, now: number, table: ReportTable) {
       },
       abortSignal,
     );
-  // `since` is the start of the outage. The first update keeps it. If the failure before this one
-  // was long ago, the second starts a new outage.
+  // The first update keeps `since`. If the failure before this one was long ago, the second starts
+  // a new outage.
   const { Attributes } = await update("if_not_exists(since, :now)");
   if (now - Date.parse(Attributes?.failed_at?.S ?? "") > PAUSE_MILLISECONDS) await update(":now");
 }

@@ -1,24 +1,14 @@
 // The keys of a subscriber's receipts begin with its name, which only its code knows. Other
 // functions can use the same inbox, so a key alone does not show which function it belongs to. The
-// subscriber therefore stores its name in its progress row.
-//
-// That row, also called its report, is in Ops and belongs to one queue. It has these columns for
-// names:
-// - `names`: each subscriber that has read the queue. It only grows, because old receipts stay.
-// - `created`: the subscribers that the function's current code creates.
-// - `names_as_of`: the value that the row's `finished_at` had when a name was last stored.
-//   `finished_at` is when the subscriber last finished a message.
+// subscriber therefore stores its name in its report, which is the progress row of its queue.
+
 import type { TimeLeft } from "../base/time.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
 import type { ProgressColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
 import { parseOpsItem } from "../ops/store.ts";
-import {
-  createThrottle,
-  type ReportTable,
-  TIMEOUT_MILLISECONDS,
-  updateReport,
-} from "./reporting.ts";
+import type { OpsTable } from "../ops/table.ts";
+import { createThrottle, TIMEOUT_MILLISECONDS, updateReport } from "./reporting.ts";
 
 /** The options of one `createSubscriber`. */
 export interface SubscriberName {
@@ -48,9 +38,8 @@ export const isOneSubscriber = (report: ProgressColumns): boolean =>
   report.created ? report.created.length === 1 : parseStoredNames(report).length <= 1;
 
 /**
- * Whether `names` is complete. Versions up to 0.4 store no name: they renew `finished_at`, and
- * leave `names_as_of` behind. So this is false if such a version has finished a message since a
- * name was last stored, or if no name is stored.
+ * False if a version up to 0.4 has finished a message since a name was last stored, or if no name
+ * is stored. See `names_as_of`.
  */
 export const hasAllNames = ({ names_as_of, finished_at = 0 }: ProgressColumns): boolean =>
   names_as_of === finished_at;
@@ -64,7 +53,7 @@ export const hasAllNames = ({ names_as_of, finished_at = 0 }: ProgressColumns): 
  * deploy has changed a name. Its `created` is undefined if the function's subscribers are not all
  * known. It never throws: the next batch tries again.
  */
-export function createNameReporter(name: SubscriberName, table: ReportTable) {
+export function createNameReporter(name: SubscriberName, table: OpsTable) {
   // With less time left than this, the report is skipped, because the handlers need the time more.
   const throttle = createThrottle(table.clock, 4 * TIMEOUT_MILLISECONDS);
   const reportedRowIds = new Set<string>();

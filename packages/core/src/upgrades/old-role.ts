@@ -3,7 +3,8 @@ import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
-import { getItems, type TableClient } from "../dynamodb/get-items.ts";
+import { getItems } from "../dynamodb/get-items.ts";
+import type { TableClient } from "../dynamodb/handle.ts";
 import { transact } from "../dynamodb/transaction.ts";
 
 // An app can give the consumer a role of its own. A role that was written for version 0.1 has no

@@ -1,17 +1,12 @@
 import { BatchWriteItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
+import { DAY_MILLISECONDS, HOUR_MILLISECONDS, MINUTE_MILLISECONDS } from "../base/durations.ts";
 import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
-import {
-  abortBefore,
-  backoffMilliseconds,
-  type Clock,
-  isoTime,
-  type TimeLeft,
-} from "../base/time.ts";
+import { abortBefore, backoffMilliseconds, isoTime, type TimeLeft } from "../base/time.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
-import type { TableClient } from "../dynamodb/get-items.ts";
+import { pickTable, type TableHandle } from "../dynamodb/handle.ts";
 import { addReceipt } from "../inbox/changes.ts";
 import { queryIndex, toTimelineRange } from "../inbox/indexes.ts";
 import { createReadOptions, findItems, findReceipts } from "../inbox/reads.ts";
@@ -20,15 +15,9 @@ import { makePermanent, scanExpiring } from "../inbox/subscriber-items.ts";
 import { kinds } from "../ops/kinds.ts";
 import { getOpsRow, putOpsItem, toOpsItem } from "../ops/store.ts";
 import { listSubscriberInboxes } from "../ops/subscribers.ts";
-import { toOpsTable } from "../ops/table.ts";
 
-/** All tables are given by their deployed names. */
-export interface MigrationOptions extends Omit<TableClient, "tableName"> {
-  readonly clock: Clock;
-  readonly inbox: string;
-  /** Stores the progress, and lists the subscribers' inboxes. */
-  readonly ops: string;
-}
+/** Ops stores the progress, and lists the subscribers' inboxes. */
+type MigrationTables = TableHandle<"ProcessedEvents" | "Ops">;
 
 export interface MigrationResult {
   /** Receipts that this run wrote, or made permanent in a subscriber's inbox. */
@@ -45,20 +34,20 @@ export interface MigrationResult {
  * two runs can overlap. Passes are repeated, because old code can write more rows during a deploy or
  * after a rollback. Between passes, a run costs one read per table.
  *
- * @returns what was done; it never throws
+ * It never throws.
  */
 export async function migrateReceipts(
-  options: MigrationOptions,
+  host: MigrationTables,
   timeLeft: TimeLeft,
 ): Promise<MigrationResult> {
-  const run: Run = { ...options, timeLeft, written: 0 };
+  const run: Run = { ...host, timeLeft, written: 0 };
   const errors: string[] = [];
   const keepError = (error: unknown) => {
     errors.push(errorText(error));
   };
   const migrateSubscribers = async () =>
     pMap(
-      await listSubscriberInboxes(getOpsTable(run), {
+      await listSubscriberInboxes(run, {
         isConsistent: false,
         ...createAbortOptions(run),
       }),
@@ -69,31 +58,27 @@ export async function migrateReceipts(
   return { written: run.written, ...(error !== undefined && { error }) };
 }
 
-interface Run extends MigrationOptions {
+interface Run extends MigrationTables {
   readonly timeLeft: TimeLeft;
   written: number;
 }
 
-const MINUTE = 60_000;
-const DAY = 24 * 60 * MINUTE;
-
 /** Far less than the shortest retention, which is one day. */
-const INBOX_PASS_INTERVAL = 60 * MINUTE;
+const INBOX_PASS_INTERVAL = HOUR_MILLISECONDS;
 /** Far less than the 400 days after which version 0.1 let a subscriber's row expire. */
-const SUBSCRIBER_PASS_INTERVAL = 30 * DAY;
+const SUBSCRIBER_PASS_INTERVAL = 30 * DAY_MILLISECONDS;
 /** A row appears in the index some time after its `recorded_at`, so passes overlap by this much. */
-const OVERLAP = 15 * MINUTE;
+const OVERLAP = 15 * MINUTE_MILLISECONDS;
 /**
  * Version 0.1 set a TTL of 30 days, and DynamoDB deletes a few days later. Rows that are older
  * mostly have no TTL.
  */
-const EXPIRING_AGE = 35 * DAY;
+const EXPIRING_AGE = 35 * DAY_MILLISECONDS;
 
 const BACKOFF = { baseMilliseconds: 100, capMilliseconds: 1_000 };
 const CONCURRENCY = { concurrency: limits.concurrency };
 
 const hasTime = ({ timeLeft }: Run): boolean => timeLeft() > 2 * limits.stopStartingMilliseconds;
-const getOpsTable = ({ dynamodb, ops }: Run) => toOpsTable(dynamodb, ops);
 const createAbortOptions = ({ timeLeft }: Run) => ({ abortSignal: abortBefore(timeLeft, 1_000) });
 
 /** A stretch of one shard of the `timeline` index. Times are ISO 8601. */
@@ -105,19 +90,21 @@ interface Range {
 }
 
 async function migrateInbox(run: Run): Promise<void> {
-  const inbox = { ...run, tableName: run.inbox };
   const buildRanges = (from: number, to: number) =>
     allShards().map((shard): Range => ({ shard, from: isoTime(from), to: isoTime(to) }));
-  await continuePass<Range>(run.inbox, INBOX_PASS_INTERVAL, run, {
+  await continuePass<Range>(run.tables.ProcessedEvents, INBOX_PASS_INTERVAL, run, {
     // The first pass starts with the rows that expire next. Later passes read only new rows.
     start: (now, previous) =>
       previous === undefined
-        ? [...buildRanges(now - EXPIRING_AGE, now + MINUTE), ...buildRanges(0, now - EXPIRING_AGE)]
-        : buildRanges(previous - OVERLAP, now + MINUTE),
+        ? [
+            ...buildRanges(now - EXPIRING_AGE, now + MINUTE_MILLISECONDS),
+            ...buildRanges(0, now - EXPIRING_AGE),
+          ]
+        : buildRanges(previous - OVERLAP, now + MINUTE_MILLISECONDS),
     async step(range) {
       const timeline = toTimelineRange(range.shard, range);
       const page = { startKey: range.lastKey, limit: limits.batchGetKeys };
-      const { entries, lastKey } = await queryIndex(inbox, timeline, page, createAbortOptions(run));
+      const { entries, lastKey } = await queryIndex(run, timeline, page, createAbortOptions(run));
       await addMissingReceipts(
         entries.map(({ id }) => id),
         run,
@@ -132,21 +119,20 @@ async function migrateInbox(run: Run): Promise<void> {
  * another run of this migration writes the same item.
  */
 async function addMissingReceipts(eventIds: readonly string[], run: Run): Promise<void> {
-  const inbox = { ...run, tableName: run.inbox };
-  const receipts = await findReceipts(inbox, eventIds, createReadOptions(run.timeLeft));
+  const inbox = pickTable(run, "ProcessedEvents");
+  const receipts = await findReceipts(run, eventIds, createReadOptions(run.timeLeft));
   const missing = eventIds.filter((id) => !receipts.has(id));
   for (const ids of inBatches(missing, { maxEntries: limits.batchWriteItems })) {
     const rows = await findItems(inbox, ids, createReadOptions(run.timeLeft));
-    let unwritten = [...rows.values()].map((row) => addReceipt(run.inbox, readRow(row)));
+    let unwritten = [...rows.values()].map((row) => addReceipt(run.tables, readRow(row)));
     for (let attempt = 0; unwritten.length > 0; attempt++) {
       if (attempt > 0) {
         if (!hasTime(run)) throw new Error(`DynamoDB left ${unwritten.length} receipts unwritten`);
         await run.sleep(backoffMilliseconds(BACKOFF, attempt, run.random));
       }
-      const write = new BatchWriteItemCommand({ RequestItems: { [run.inbox]: unwritten } });
-      unwritten =
-        (await run.dynamodb.send(write, createAbortOptions(run))).UnprocessedItems?.[run.inbox] ??
-        [];
+      const write = new BatchWriteItemCommand({ RequestItems: { [inbox.tableName]: unwritten } });
+      const response = await run.dynamodb.send(write, createAbortOptions(run));
+      unwritten = response.UnprocessedItems?.[inbox.tableName] ?? [];
     }
     run.written += rows.size;
   }
@@ -183,7 +169,7 @@ async function continuePass<Cursor>(
   pass: Pass<Cursor>,
 ): Promise<void> {
   const row = kinds.migration.row(table);
-  const saved = await getOpsRow(row, getOpsTable(run), createAbortOptions(run));
+  const saved = await getOpsRow(row, run, createAbortOptions(run));
   let startedAt = saved?.started_at;
   let cursors: readonly Cursor[] = JSON.parse(saved?.cursors ?? "[]");
   while (hasTime(run)) {
@@ -199,10 +185,6 @@ async function continuePass<Cursor>(
       ...cursors.slice(limits.shardCount),
     ];
     const progress = { started_at: startedAt, cursors: JSON.stringify(cursors) };
-    await putOpsItem(
-      toOpsItem(row, progress, run.clock()),
-      getOpsTable(run),
-      createAbortOptions(run),
-    );
+    await putOpsItem(toOpsItem(row, progress, run.clock()), run, createAbortOptions(run));
   }
 }

@@ -1,16 +1,19 @@
 // In a local state folder of an earlier version, all components share one inbox. This copies its
 // receipts to the inboxes of the other components.
 
-import { BatchWriteItemCommand } from "@aws-sdk/client-dynamodb";
+import { BatchWriteItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "../base/batches.ts";
 import { scanItems } from "../dynamodb/pages.ts";
-import type { NamedTable } from "../dynamodb/requests.ts";
 import { isReceiptKey } from "../inbox/receipt.ts";
 
 /** @returns how many receipts each of the other inboxes has got */
-export async function copyReceipts(from: NamedTable, inboxes: readonly string[]): Promise<number> {
+export async function copyReceipts(
+  dynamodb: DynamoDBClient,
+  from: string,
+  inboxes: readonly string[],
+): Promise<number> {
   let count = 0;
-  for await (const items of scanItems(from)) {
+  for await (const items of scanItems(dynamodb, from)) {
     const puts = items
       .filter(({ event_id }) => isReceiptKey(event_id?.S ?? ""))
       .map((Item) => ({
@@ -22,7 +25,7 @@ export async function copyReceipts(from: NamedTable, inboxes: readonly string[])
         let RequestItems: BatchWriteItemCommand["input"]["RequestItems"] = { [inbox]: batch };
         while (RequestItems?.[inbox]?.length) {
           const write: BatchWriteItemCommand = new BatchWriteItemCommand({ RequestItems });
-          RequestItems = (await from.dynamodb.send(write)).UnprocessedItems;
+          RequestItems = (await dynamodb.send(write)).UnprocessedItems;
         }
       }
     }

@@ -10,7 +10,7 @@ import type { Sweeper } from "../sweeper/round.ts";
 import { type Counters, createCounters } from "../telemetry/counters.ts";
 
 /** What every function gets from its host: Lambda, the local system, the lab or a test. */
-export interface Host extends Omit<BacklogOptions, "tableName"> {
+export interface Host extends BacklogOptions {
   readonly sns: SNSClient;
   readonly topicArn: string;
   readonly tables: TableNames;
@@ -27,11 +27,11 @@ export interface Publishing extends Host, Pick<Sweeper, "publisher" | "fifo"> {
 
 export function wirePublisher<FullHost extends Host>(
   host: FullHost,
-  backlog: Marks = createMarks({ ...host, tableName: host.tables.ProcessedEvents }),
+  backlog: Marks = createMarks(host),
   decorate: Decorate<"topic"> = (_, real) => real,
 ): FullHost & Publishing {
-  const { dynamodb, sns, topicArn, tables, clock } = host;
-  const counters = createCounters({ dynamodb, tableName: tables.Ops, clock });
+  const { sns, topicArn, clock } = host;
+  const counters = createCounters(host);
   const topic = decorate("topic", createTopic(sns, topicArn, clock));
   return {
     ...host,

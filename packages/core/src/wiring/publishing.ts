@@ -8,16 +8,11 @@ export type { Decorate, Host, Publishing };
 /** What the sweeper and the API share: everything that a sweep needs. */
 export interface Sweeping extends Publishing, Sweeper {}
 
-/** Builds the publisher, and the backlog that finds and claims pending rows for it. */
 export function wirePublishing<FullHost extends Host>(
   host: FullHost,
   decorate: Decorate<"topic" | "backlog"> = (_, real) => real,
 ): FullHost & Sweeping {
-  const { dynamodb, tables } = host;
-  const backlog = decorate(
-    "backlog",
-    createBacklog({ ...host, tableName: tables.ProcessedEvents }),
-  );
-  const runs = createSweepRuns(dynamodb, tables.Ops);
+  const backlog = decorate("backlog", createBacklog(host));
+  const runs = createSweepRuns(host);
   return { ...wirePublisher(host, backlog, decorate), backlog, runs };
 }

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { Entity } from "electrodb";
 import * as z from "zod";
 

@@ -565,7 +565,7 @@ describe("a wait whose reason changes", () => {
 
   test("it also ends if an unchecked commit is one of three reasons", async () => {
     const policy = { isQuick: false, pauseSeconds: 200, maxAttempts: 1_000 };
-    const waits = createWaits({ ...world.host, tableName: "Ops" }, policy);
+    const waits = createWaits(world.host, policy);
     const event = { record: message("a"), body: "" };
     const { kind, id } = toRetryRow("consumer", "m-a");
     const round = [

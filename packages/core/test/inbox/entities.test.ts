@@ -119,13 +119,13 @@ test("the entity reads a subscriber's claim and receipt", async () => {
 test("a damaged row of another program is found, and its receipt lacks ElectroDB's columns", async () => {
   const row = { event_id: "Theirs", status: 7, attempts: "many", source: "fax", own: true };
   await world.rows.putInbox({ ...row, notification: "secret" });
-  const items = (await Array.fromAsync(scanItems(inbox()))).flat();
+  const items = (await Array.fromAsync(scanItems(world.direct, table))).flat();
   expect(items.map(({ event_id }) => event_id?.S)).toContain("Theirs");
   expect([...(await findRows(inbox(), ["Theirs", "theirs"])).keys()]).toEqual(["Theirs"]);
 
-  const { dynamodb } = world.host;
-  await transact(dynamodb, [eraseContent(table, toItem(row, table), recordedAt)], timeLeft);
-  await transact(dynamodb, markApplied(table, "Theirs", recordedAt), timeLeft);
+  const { dynamodb, tables } = world.host;
+  await transact(dynamodb, [eraseContent(tables, toItem(row, table), recordedAt)], timeLeft);
+  await transact(dynamodb, markApplied(tables, "Theirs", recordedAt), timeLeft);
   expect(await world.rows.inbox("Theirs")).toEqual({
     ...row,
     status: "sent",

@@ -80,7 +80,7 @@ test("a job keeps each column from its start to its end", async () => {
     reason: "",
     total: 0,
   };
-  await commit(...addJob("Ops", { id, ...first }, request));
+  await commit(...addJob({ Ops: "Ops" }, { id, ...first }, request));
   expect(await stored("job", id)).toEqual({ ...first, ttl: in400Days });
   expect(await stored("choice", id)).toEqual({ ...request, ttl: in400Days });
   expect(await stored("flag", "jobs")).toEqual({ open: new Set([id]), ...updatedBy("open_jobs") });
@@ -103,14 +103,14 @@ test("a job keeps each column from its start to its end", async () => {
 
 test("one worker has a job at a time, and none after its stop", async () => {
   const next = { id, until: "2027-01-15T08:02:00.000Z" };
-  await commit(...addJob("Ops", { id, ...newJob }, request));
+  await commit(...addJob({ Ops: "Ops" }, { id, ...newJob }, request));
   expect(await leaseJob(lease, at, ops())).toBeDefined();
   expect(await leaseJob(next, at, ops())).toBeUndefined();
   expect(await leaseJob(next, later, ops())).toBeDefined();
   expect(await saveJobProgress(lease, { cursor: "old" }, ops())).toBeUndefined();
 
-  expect(await commit(...markJobStopped("Ops", id, later))).toBe("committed");
-  expect(await commit(...markJobStopped("Ops", id, later))).toBe("cancelled");
+  expect(await commit(...markJobStopped({ Ops: "Ops" }, id, later))).toBe("committed");
+  expect(await commit(...markJobStopped({ Ops: "Ops" }, id, later))).toBe("cancelled");
   expect(await saveJobProgress(next, { state: "watching" }, ops())).toBeUndefined();
   expect(await saveJobProgress(next, { cursor: "c" }, ops())).toMatchObject({
     state: "stopped",
@@ -139,10 +139,10 @@ test("an audit entry is added once", async () => {
     up_to: later,
     before: { attempts: 0, last_error: "e" },
   };
-  expect(await commit(addAuditEntry("Ops", { id, ...entry }))).toBe("committed");
+  expect(await commit(addAuditEntry({ Ops: "Ops" }, { id, ...entry }))).toBe("committed");
   expect(await stored("audit", id)).toEqual({ ...entry, ttl: in400Days });
-  expect(await commit(addAuditEntry("Ops", { id, ...entry }))).toBe("cancelled");
-  expect(await commit(putAuditEntry("Ops", { id, ...entry }))).toBe("committed");
+  expect(await commit(addAuditEntry({ Ops: "Ops" }, { id, ...entry }))).toBe("cancelled");
+  expect(await commit(putAuditEntry({ Ops: "Ops" }, { id, ...entry }))).toBe("committed");
   expect((await listAuditEntries({}, ops())).rows).toEqual([{ id, ...entry }]);
 });
 
@@ -172,7 +172,7 @@ test("a run is found by the time of its start", async () => {
 test("the writers of the sweeper's state keep each other's columns", async () => {
   const failed_tasks = { "dead letters": { since: at, failed_at: later, error: "e" } };
   await setStoppedFlag(later, ops());
-  await commit(pauseSweeper("Ops", { actor: "hanako", at, reason: "r" }, later));
+  await commit(pauseSweeper({ Ops: "Ops" }, { actor: "hanako", at, reason: "r" }, later));
   await saveFailedTasks(failed_tasks, ops());
   for (const seenAt of [undefined, at]) await clearStoppedFlag(seenAt, ops());
   const state = {
@@ -200,7 +200,7 @@ test("the writers of the sweeper's state keep each other's columns", async () =>
 
 test("only the last request to pause the consumer gets a result", async () => {
   const pause = { audit_id: id, paused: true, by: "hanako", at, reason: "", applied: false };
-  await commit(requestConsumerPause("Ops", pause));
+  await commit(requestConsumerPause({ Ops: "Ops" }, pause));
   expect(await savePauseResult(pause, "Denied", ops())).toBe(true);
   expect(await savePauseResult({ ...pause, audit_id: "earlier" }, undefined, ops())).toBe(false);
   expect(await stored("flag", "consumer")).toEqual({

@@ -66,7 +66,7 @@ test("a statement without a result is not done", async () => {
   const dynamodb = Object({ send: async () => ({ Responses: [{}] }) });
   const backlog = createBacklog({
     dynamodb,
-    tableName: "Inbox",
+    tables: { ProcessedEvents: "Inbox" },
     clock: () => 0,
     random: () => 0,
     sleep: async () => {},

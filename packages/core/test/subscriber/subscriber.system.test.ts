@@ -14,7 +14,7 @@ import {
   type NotificationHandler,
   readNotification,
 } from "@todoke/core/subscriber/subscriber";
-import { notificationEvent } from "@todoke/functions/create-subscriber";
+import { notificationEvent } from "@todoke/lambda/create-subscriber";
 import { deleteExpired } from "@todoke/local/engines/tables";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
 import { buildHandlerEnvironment } from "@todoke/local/lambda/environment";
@@ -493,7 +493,7 @@ test("the subscriber of the docs counts an invoice once, and keeps the order of 
     entry,
     block("subscribers.md", "// src/statistics.ts").replace(
       "todoke/subscriber",
-      "@todoke/functions/create-subscriber",
+      "@todoke/lambda/create-subscriber",
     ),
   );
   const worker = createWorker({

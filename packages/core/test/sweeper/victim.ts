@@ -16,7 +16,7 @@ import type { SweepWorld } from "./sweep-world.ts";
  */
 export async function startVictim(world: SweepWorld, isRelevant = isOfSweep) {
   const directory = await createScratchDirectory();
-  const entry = createRequire(import.meta.url).resolve("@todoke/functions/sweeper");
+  const entry = createRequire(import.meta.url).resolve("@todoke/lambda/sweeper");
   const bundle =
     (await cachedBundler({ entry: { module: entry } }, directory.path)).entry?.file ?? "";
   const name = "sweeper";

@@ -15,8 +15,7 @@ import { startVictim } from "../sweeper/victim.ts";
 
 const world = useWorld(startSweepWorld);
 
-const migrate = (timeLeft = fortyFiveSeconds) =>
-  migrateReceipts({ ...world.sweeper(), inbox: "ProcessedEvents", ops: "Ops" }, timeLeft);
+const migrate = (timeLeft = fortyFiveSeconds) => migrateReceipts(world.sweeper(), timeLeft);
 const receipts = async () =>
   (await world.tables.events()).filter((row) => isReceiptKey(String(row.event_id)));
 /** In one shard and with one time, so that pages end between equal sort keys. */

@@ -1,11 +1,11 @@
 import { stringifyJson } from "@todoke/core/base/json";
 import type { TimeLeft } from "@todoke/core/base/time";
-import type { ReceivedNotification } from "@todoke/core/subscriber/subscriber";
 import {
   escapeForSlack,
   postToWebhook,
   SLACK_TIMEOUT_MILLISECONDS,
-} from "../library/slack-webhook.ts";
+} from "@todoke/lambda/slack-webhook";
+import type { ReceivedNotification } from "todoke/subscriber";
 import type { Pace } from "./pace.ts";
 
 /** Slack cuts a text off after 40,000 characters; about one screen is enough for a channel. */

@@ -1,5 +1,6 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { createCounters } from "@todoke/core/telemetry/counters";
 
 const EVENTS = 3_600;
@@ -16,7 +17,7 @@ export async function countCounterWritesPerEvent(): Promise<number> {
     return {};
   };
   let now = 0;
-  const counters = createCounters({ dynamodb, tableName: "Ops", clock: () => now });
+  const counters = createCounters({ ...toOpsTable(dynamodb, "Ops"), clock: () => now });
   const eventType = "counter.raised";
   for (let second = 0; second < EVENTS; second++) {
     now = second * 1_000;

@@ -27,7 +27,7 @@ export function startCountedSystem(
   return startSystem({
     app: {
       consumer: { module: join(import.meta.dirname, `../contestants/${contestant}.ts`) },
-      sweeper: { module: createRequire(import.meta.url).resolve("@todoke/functions/sweeper") },
+      sweeper: { module: createRequire(import.meta.url).resolve("@todoke/lambda/sweeper") },
       subscribers: {},
       tables,
     },
@@ -43,7 +43,7 @@ export function startCountedSystem(
   });
 }
 
-/** Lambda adds two log lines of its own to each invocation. */
+/** `seconds` and `logLines` are those of one invocation. Lambda adds two log lines of its own. */
 export const estimateLambdaUsage = (
   invocations: number,
   seconds: number,

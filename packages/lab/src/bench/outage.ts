@@ -45,9 +45,10 @@ export async function measureOutageCosts(folder: string): Promise<ResultTable> {
       for (let attemptIndex = 0; attemptIndex < attempts; attemptIndex += 1) {
         await countCalls(system, () => runAttempt(system), 1, total, isPerProcessCall);
       }
-      // Each attempt is also one receive. `size + 1` is the number of its log lines.
+      const logLinesPerAttempt = size + 1;
+      // Each attempt is also one receive.
       const lambdaAndSqsUsage = {
-        ...estimateLambdaUsage(attempts, seconds, size + 1),
+        ...estimateLambdaUsage(attempts, seconds, logLinesPerAttempt),
         sqsCalls: attempts,
       };
       return buildCostRow(`${name}: ${title}`, total, EVENTS / size, lambdaAndSqsUsage);

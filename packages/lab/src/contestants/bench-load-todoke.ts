@@ -1,6 +1,6 @@
 // Todoke's consumer with `load`. `bench/warm.ts` compares it with `bench-load-pattern.ts`.
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { Thing } from "../things.ts";
 import { counterSchema } from "./counter-schema.ts";
 

@@ -1,5 +1,5 @@
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import * as z from "zod";
 
 // The consumer that `bench/notification-size.ts` measures. The payload names the table and has the

@@ -1,5 +1,5 @@
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { counterSchema } from "./counter-schema.ts";
 
 // The consumer that `bench/outage.ts` measures. Its `load` always fails while DynamoDB works, so

@@ -1,6 +1,6 @@
 import { asObject } from "@todoke/core/base/object";
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 
 // Todoke without Zod and ElectroDB. Like the pattern by hand, it loads no library but the AWS SDK,
 // and sends the same update. So the difference between the two is Todoke's own cost.

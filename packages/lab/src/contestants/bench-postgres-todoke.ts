@@ -1,6 +1,6 @@
 // Todoke's consumer on Postgres. `bench/postgres.ts` compares it with `bench-postgres-pattern.ts`.
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { transaction } from "@todoke/postgres/pg";
 import { pool, writeRows } from "./bench-postgres-rows.ts";
 import { counterSchema } from "./counter-schema.ts";

@@ -1,5 +1,5 @@
 // The consumer that `bench/send.ts` measures. It gets the events of `bench-send-producer.ts`.
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { database } from "@todoke/postgres/pg";
 import { pool } from "./bench-postgres-rows.ts";
 import { counterRaised } from "./bench-send-event.ts";

@@ -1,6 +1,6 @@
 // The producer that `bench/send.ts` measures.
 import { randomUUID } from "node:crypto";
-import { send } from "@todoke/functions/send";
+import { send } from "@todoke/lambda/send";
 import { pool } from "./bench-postgres-rows.ts";
 import { counterRaised } from "./bench-send-event.ts";
 

@@ -1,6 +1,6 @@
 // Todoke's consumer for an event without a notification, measured by `bench/warm.ts`.
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { Thing } from "../things.ts";
 import { counterSchema } from "./counter-schema.ts";
 

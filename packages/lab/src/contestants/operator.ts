@@ -1,5 +1,5 @@
 // The process that plays an operator in the matrix.
-import { operations } from "@todoke/functions/operations";
+import { operations } from "@todoke/lambda/operations";
 import type { JobBody } from "@todoke/operations/contract";
 import { createJob } from "@todoke/operations/jobs/jobs";
 import type { Context } from "./contestant.ts";
@@ -24,7 +24,6 @@ export async function startJob(
     else await context.sleep(milliseconds);
   };
   const caller = { name: "lab", role: "admin" } as const;
-  // `undefined`: the request has no idempotency key.
   await createJob(job, caller, undefined, () => (isPolling ? 0 : timeLeft()), {
     ...context,
     sleep,

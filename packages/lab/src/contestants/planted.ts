@@ -2,7 +2,7 @@ import { createRegistry, type EventType } from "@todoke/core/definition/event";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
-import { operations } from "@todoke/functions/operations";
+import { operations } from "@todoke/lambda/operations";
 import type { JobBody } from "@todoke/operations/contract";
 import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
 import { runJobs } from "@todoke/sweeper/tasks/jobs";
@@ -66,12 +66,12 @@ export function subscriber(batch: Batch, context: Context): Promise<BatchAnswer>
 
 export async function sweeper(_: unknown, context: Context): Promise<void> {
   const system = wireSystem(context);
-  const { timeLeft, tables } = system;
+  const { timeLeft } = system;
   await Promise.allSettled([
     sweep(system, timeLeft, { trigger: "schedule" }),
     runJobs(system, timeLeft),
     importQueues(system, timeLeft),
-    migrateReceipts({ ...system, inbox: tables.ProcessedEvents, ops: tables.Ops }, timeLeft),
+    migrateReceipts(system, timeLeft),
   ]);
 }
 

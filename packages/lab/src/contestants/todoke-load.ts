@@ -1,13 +1,12 @@
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { Thing } from "../things.ts";
 import { counterSchema } from "./counter-schema.ts";
 
 const tickets = { id: "tickets" };
 
-// The matrix's consumer with `load`. All events take their number from one row. Only the guard (the
-// condition that Todoke adds for a row that `get` has read) keeps two events from getting the same
-// number.
+// The matrix's consumer with `load`. All events take their number from one row. Only the guard
+// keeps two events from getting the same number.
 export const counterRaised = defineEvent({
   type: "counter.raised",
   schema: counterSchema,

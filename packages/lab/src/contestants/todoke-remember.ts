@@ -2,7 +2,7 @@
 // sends an event with the label's number, and stores that number.
 import { defineEvent } from "@todoke/core/definition/event";
 import type { NotificationHandler, SubscriberContext } from "@todoke/core/subscriber/subscriber";
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 import * as z from "zod";
 import { Thing } from "../things.ts";
 

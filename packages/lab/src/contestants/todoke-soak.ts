@@ -1,4 +1,4 @@
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { events } from "../domain.ts";
 
 // The soak test sends every event type of the lab.

@@ -1,7 +1,7 @@
 // The matrix's consumer with `notifyAfter`. Its notification has the number that Postgres generated
 // for the row.
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { counterSchema } from "./counter-schema.ts";
 import { raiseInPostgres } from "./sql-counter.ts";
 

@@ -1,5 +1,5 @@
 // The matrix's subscriber that writes to Postgres.
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 import { counterSchema } from "./counter-schema.ts";
 import { raiseInPostgres } from "./sql-counter.ts";
 

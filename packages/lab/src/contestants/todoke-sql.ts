@@ -1,6 +1,6 @@
 // The matrix's consumer that writes to Postgres.
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { counterSchema } from "./counter-schema.ts";
 import { raiseInPostgres } from "./sql-counter.ts";
 

@@ -1,5 +1,5 @@
 // The matrix's subscriber that writes to DynamoDB.
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 import { Thing } from "../things.ts";
 
 export const handler = createSubscriber({

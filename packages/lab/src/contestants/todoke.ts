@@ -1,5 +1,5 @@
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { Thing } from "../things.ts";
 import { counterSchema } from "./counter-schema.ts";
 

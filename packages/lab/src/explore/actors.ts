@@ -142,7 +142,7 @@ export const startProducer = (
           },
         )
         .catch((error: unknown) => {
-          // `lastFaultAt` is 0 if no call of the process has failed. The error is then a bug.
+          // Without a failed call, the error is a bug.
           if (producer.lastFaultAt === 0) throw error;
         });
       await tx.end(end);
@@ -241,10 +241,7 @@ export const startImport = (world: World): Promise<void> =>
   start(world, "import", "starts", {}, (system) => importQueues(system, system.timeLeft));
 
 export const startMigration = (world: World): Promise<void> =>
-  start(world, "migration", "starts", {}, (system) => {
-    const tables = { inbox: "ProcessedEvents", ops: "Ops" };
-    return migrateReceipts({ ...system, ...tables }, system.timeLeft);
-  });
+  start(world, "migration", "starts", {}, (system) => migrateReceipts(system, system.timeLeft));
 
 /** Calls the function behind an API route. A job may still be running when it returns. */
 export const startOperator = (world: World, action: Action): Promise<void> =>

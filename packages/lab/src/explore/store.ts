@@ -298,19 +298,16 @@ export class Store {
     return plans.map((plan) => this.#apply(plan, now));
   }
 
-  /**
-   * Finds the table and the row of a write. `own` is the item of a Put, or the key of another
-   * write.
-   */
+  /** Finds the table and the row of a write. */
   #locate({ Put, Update, Delete, ConditionCheck }: TransactWriteItem) {
     const write = Put ?? Update ?? Delete ?? ConditionCheck;
     const itemOrKey: Row = Put?.Item ?? Update?.Key ?? Delete?.Key ?? ConditionCheck?.Key ?? {};
     const { name, table, rows } = this.#stored(write?.TableName ?? "");
-    return { name, key: formatKey(table, itemOrKey), own: itemOrKey, rows, write };
+    return { name, key: formatKey(table, itemOrKey), itemOrKey, rows, write };
   }
 
   #plan(item: TransactWriteItem): Plan {
-    const { name, key, own, rows, write } = this.#locate(item);
+    const { name, key, itemOrKey, rows, write } = this.#locate(item);
     const before = rows.get(key);
     const { ExpressionAttributeNames: names, ExpressionAttributeValues: values } = write ?? {};
     const { ConditionExpression: condition } = write ?? {};
@@ -324,11 +321,11 @@ export class Store {
       holds: condition === undefined || evaluateCondition(condition, before, { names, values }),
       // Evaluated only if the condition holds, because the update may need an existing row.
       after: (): Row | undefined => {
-        if (item.Put) return own;
+        if (item.Put) return itemOrKey;
         if (item.ConditionCheck) return before;
         return update === undefined
           ? undefined
-          : applyUpdate(update, before ?? own, { names, values });
+          : applyUpdate(update, before ?? itemOrKey, { names, values });
       },
     };
   }

@@ -1,7 +1,7 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { SNSClient } from "@aws-sdk/client-sns";
 import { SQSClient } from "@aws-sdk/client-sqs";
-import { withCachedMiddleware } from "@todoke/functions/cached-client";
+import { withCachedMiddleware } from "@todoke/lambda/cached-client";
 
 /**
  * The region of the local engines (DynamoDB, SQS and SNS), and of an app whose configuration names

@@ -2,7 +2,7 @@
 // some of them when it runs, such as the URL of its queue. It lists the others for the user.
 
 import { asObject } from "@todoke/core/base/object";
-import { LINK_PREFIX } from "@todoke/functions/variables";
+import { LINK_PREFIX } from "@todoke/lambda/variables";
 import type { Variables } from "./state.ts";
 
 /** Something that the local system may run. A queue and a topic begin with their component's name. */

@@ -1,4 +1,4 @@
-import { LINK_PREFIX } from "@todoke/functions/variables";
+import { LINK_PREFIX } from "@todoke/lambda/variables";
 
 /**
  * Gives each link its own variable `SST_RESOURCE_NAME`. On Windows, which ignores the case of such

@@ -35,7 +35,7 @@ export function formatBanner(running: Running): string {
   // Without demo events, the dashboard has no event yet with which it could show a recovery.
   const head = running.hasDemo
     ? [
-        `Open ${running.dashboards[0]?.url} and press "Show a recovery".`,
+        `Open ${running.dashboards[0]?.url} and press "Simulate a stuck notification".`,
         "",
         status,
         "The example app is getting demo events, some of them twice. To stop them, open the Sandbox page.",

@@ -64,17 +64,14 @@ export async function runOnce(
   { deliveries, snsDownSeconds, crash }: Flags,
   progress: Progress,
 ): Promise<Summary> {
-  // `target` is the component that gets the messages. `components` has all that run, itself
-  // included.
   const systems = target.components;
   const undeliveredBefore = await Promise.all(systems.map(countUndelivered));
   const started = performance.now();
   const parts = systems.map((system) => ({ system, ledger: startLedger(system) }));
 
-  // How many calls of SNS the fault refuses.
-  const times = snsDownSeconds > 0 ? Infinity : 0;
+  const refusedCalls = snsDownSeconds > 0 ? Infinity : 0;
   const outages = systems.map(({ faults }) =>
-    faults.add({ service: "sns", times, fault: { kind: "refuse" } }),
+    faults.add({ service: "sns", times: refusedCalls, fault: { kind: "refuse" } }),
   );
   for (const system of systems) addCrashes(system, crash);
   let sent = 0;
@@ -120,7 +117,6 @@ export async function runOnce(
   };
 }
 
-/** One component's system, and the ledger that counts what happens to its events. */
 interface Part {
   readonly system: System;
   readonly ledger: Ledger;
@@ -128,9 +124,7 @@ interface Part {
 
 interface Watch {
   readonly parts: readonly Part[];
-  /** Shows a line of progress in the terminal. */
   readonly progress: Progress;
-  /** Gives the seconds for which the queues have shown no progress. */
   readonly stalled: ReturnType<typeof createStallTimer>;
 }
 
@@ -148,7 +142,6 @@ interface Backlog {
   readonly part: Part;
 }
 
-/** `underWay` is above 0 while Lambda is still running a batch. */
 const isConsuming = (system: System): boolean =>
   countMessagesInQueue(system, system.messaging.events) + system.consumer.underWay > 0;
 
@@ -157,7 +150,6 @@ function readQueues({ parts }: Pick<Watch, "parts">) {
   const subscribers = parts
     .flatMap((part) => {
       const { notifications, subscriberQueues } = part.system.messaging;
-      // `notifications` is the local system's own queue, which gets each notification to count it.
       return Object.entries({ "of the local system": notifications, ...subscriberQueues }).map(
         ([name, queue]): Backlog => ({
           name,
@@ -197,7 +189,6 @@ async function waitForConsumer(
     if (!isConsuming(system) && subscribers.length + consuming.length === 0) return;
     // `true` is `isBusy`. It affects only `idleSeconds`, which is not used here.
     if (watch.stalled(readQueues(watch).state, true).seconds > CONSUMER_STALL_SECONDS) return;
-    // If only delayed events are left, this moves the clock to the first of them.
     await skipDelay(system);
     watch.progress(describeQueues(watch));
     await wait(50);
@@ -241,8 +232,6 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
       idleSeconds < SUBSCRIBER_STALL_SECONDS &&
       seconds < SUBSCRIBER_STALL_SECONDS + 2 * timeoutSecondsOf(backlog);
     const isSweepExpected = pending > 0 && seconds < 3 * limits.sweepLeaseSeconds;
-    // Gives up after a stall, unless a sweep or a subscriber can still be expected to make
-    // progress.
     if (seconds > CONSUMER_STALL_SECONDS && !isSweepExpected && !subscribers.some(mayStillFinish)) {
       const problems = [
         ...consuming.flatMap(explainRetries),
@@ -373,8 +362,7 @@ function createStallTimer() {
 }
 
 /**
- * Kills the consumer before or after one of its three calls: record, publish and mark. With
- * `refuse` the call is not executed, and with `drop-response` it is.
+ * Kills the consumer before or after one of its three calls: record, publish and mark.
  *
  * @param share the share of batches that crash, from 0 to 1
  */

@@ -1,10 +1,7 @@
-import {
-  ConditionalCheckFailedException,
-  type DynamoDBClient,
-  PutItemCommand,
-} from "@aws-sdk/client-dynamodb";
+import { type DynamoDBClient, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "@todoke/core/base/batches";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { isFailedCondition } from "@todoke/core/dynamodb/conditions";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { UsageError } from "../base/usage-error.ts";
 import { isRefusal } from "./tables.ts";
@@ -44,7 +41,7 @@ export async function storeRows(
       await client.send(put);
       stored += 1;
     } catch (error) {
-      if (error instanceof ConditionalCheckFailedException) existing += 1;
+      if (isFailedCondition(error)) existing += 1;
       else if (!isRefusal(error)) throw error;
       else throw new UsageError(`${place()}: DynamoDB refuses this row: ${error.message}`);
     }

@@ -1,6 +1,5 @@
 import {
   type AttributeDefinition,
-  ConditionalCheckFailedException,
   CreateTableCommand,
   DeleteItemCommand,
   DescribeTableCommand,
@@ -16,6 +15,7 @@ import {
   UpdateTimeToLiveCommand,
   waitUntilTableExists,
 } from "@aws-sdk/client-dynamodb";
+import { isFailedCondition } from "@todoke/core/dynamodb/conditions";
 import type { Table as SimpleTable } from "@todoke/core/dynamodb/tables";
 import { UsageError } from "../base/usage-error.ts";
 
@@ -236,7 +236,7 @@ export async function deleteExpired(
           await client.send(command);
           deleted += 1;
         } catch (error) {
-          if (!(error instanceof ConditionalCheckFailedException)) throw error;
+          if (!isFailedCondition(error)) throw error;
         }
       }
     }

@@ -2,12 +2,9 @@
 // its claim behind. On AWS, SQS redelivers the message after six timeouts, when every such claim
 // has expired. Locally it does so after a second, and the message would use up its attempts against
 // the claim. So the local system ends the claims of dead processes itself.
-import {
-  ConditionalCheckFailedException,
-  type DynamoDBClient,
-  paginateScan,
-  UpdateItemCommand,
-} from "@aws-sdk/client-dynamodb";
+
+import { type DynamoDBClient, paginateScan, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import { ignoreFailedCondition } from "@todoke/core/dynamodb/conditions";
 
 /**
  * Lets the claims of a subscriber expire that no running process owns.
@@ -40,8 +37,6 @@ export async function releaseOrphanedClaims(
       ConditionExpression: "claim = :claim",
       ExpressionAttributeValues: { ...expired, ":claim": claim },
     });
-    await dynamodb.send(release).catch((error: unknown) => {
-      if (!(error instanceof ConditionalCheckFailedException)) throw error;
-    });
+    await dynamodb.send(release).catch(ignoreFailedCondition);
   }
 }

@@ -6,13 +6,13 @@ import {
   type TableNames,
   type Tables,
 } from "@todoke/core/dynamodb/tables";
-import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
+import { COMPONENT_TYPE } from "@todoke/lambda/linked-queue";
 import {
   buildConsumerVariables,
   buildTableKeysVariable,
   type ResourceLinks,
   toLinkVariables,
-} from "@todoke/functions/variables";
+} from "@todoke/lambda/variables";
 import { type App, defaultIdentity } from "../base/app.ts";
 import { localCredentials } from "../base/clients.ts";
 import type { Sources } from "../base/late-values.ts";
@@ -20,7 +20,7 @@ import type { Variables } from "../base/state.ts";
 import type { Messaging } from "../engines/queues.ts";
 import { METRICS_PATH } from "../faults/gateway.ts";
 
-export { toInboxLinkName } from "@todoke/functions/variables";
+export { toInboxLinkName } from "@todoke/lambda/variables";
 
 export const buildResourceLinks = (messaging: Messaging, names: TableNames): ResourceLinks => ({
   ProcessedEvents: { name: names.ProcessedEvents },

@@ -5,7 +5,7 @@ import {
   buildConsumerVariables,
   buildSubscriberVariables,
   buildSweeperVariables,
-} from "@todoke/functions/variables";
+} from "@todoke/lambda/variables";
 import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
 import { type Component, defaultIdentity } from "../base/app.ts";
 import type { Variables } from "../base/state.ts";

@@ -33,8 +33,7 @@ export async function expireRows({ aws, components, tables, clock }: SystemParts
         clock: clock.now,
         sleep,
         random: Math.random,
-        inbox: names.tables.ProcessedEvents,
-        ops: names.tables.Ops,
+        tables: names.tables,
       },
       () => limits.sweeperTimeoutSeconds * 1_000,
     );

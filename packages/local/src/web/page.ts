@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import type { ApiContext } from "@todoke/api/context";
 import { createHost } from "@todoke/api/host";
-import { createPage } from "@todoke/functions/page";
+import { createPage } from "@todoke/lambda/page";
 import { messageOf } from "../base/usage-error.ts";
 import { escapeXml } from "../faults/wire.ts";
 

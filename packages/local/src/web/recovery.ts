@@ -155,15 +155,14 @@ export async function sweepWhenDue(
 ): Promise<"busy" | undefined> {
   if (due_at === undefined || parked_at !== undefined) return undefined;
   const secondsLeft = () => Math.ceil((Date.parse(due_at) - system.clock.now()) / 1_000);
-  // The event sources of all functions that read a queue. `underWay` counts their running batches.
-  const sources = system.components.flatMap((component) => [
+  const queueReaders = system.components.flatMap((component) => [
     component.consumer,
     ...Object.values(component.subscribers),
   ]);
   const otherComponents = system.components.filter((component) => component !== system);
   const timeout = resolveAfter(SWEEP_MILLISECONDS).then(() => "late" as const);
   for (;;) {
-    while (secondsLeft() > 0 && sources.some(({ underWay }) => underWay > 0)) {
+    while (secondsLeft() > 0 && queueReaders.some(({ underWay }) => underWay > 0)) {
       if ((await Promise.race([resolveAfter(20), timeout])) === "late") return "busy";
     }
     if (secondsLeft() > 0) system.moveClock(Math.min(secondsLeft(), STEP_SECONDS));

@@ -52,7 +52,6 @@ export function createSandbox(
   /** What would keep the sweeper from sending, or SNS from refusing only one notification. */
   const findObstacle = async () => {
     if (buildFaultRules(settings, system).length > 0) return "faults";
-    // The function gives the time left for the call, in milliseconds.
     const { paused } = await context.runs.readFlags(() => 10_000, clock.now());
     return paused ? "sweeper_paused" : undefined;
   };
@@ -89,9 +88,9 @@ export function createSandbox(
       const rows_deleted = await system.expire();
       return { clock_ahead_seconds: clockAheadSeconds(), rows_deleted };
     },
-    /** Leaves a new demo event pending, and stops its retries. `name` is the actor. */
-    async stopEvent(name) {
-      const by = { name, reason: "Create a stopped event in the sandbox" };
+    /** Leaves a new demo event pending, and stops its retries. */
+    async stopEvent(actor) {
+      const by = { name: actor, reason: "Create a stopped event in the sandbox" };
       const eventId = await refuseDemoEvent(requireDemo(), by, system, context);
       if (eventId === undefined) throw new Error("No event was recorded within 10 s");
       await context.backlog.stop(

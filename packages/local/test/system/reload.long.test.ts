@@ -12,7 +12,7 @@ test("saved code handles the next event, and a syntax error keeps the previous c
   const save = (type: string) =>
     writeFileSync(
       module,
-      `import { createConsumer } from "@todoke/functions/create-consumer";
+      `import { createConsumer } from "@todoke/lambda/create-consumer";
       import { defineEvent } from "@todoke/core/definition/event";
       import * as z from "zod";
       const event = defineEvent({

@@ -68,7 +68,9 @@ test("the banner begins with one instruction, and keeps what scripts read", asyn
     .output()
     .slice(command.output().indexOf("\nOpen ") + 1)
     .split("\n\n");
-  expect(instruction).toBe(`Open http://localhost:${page} and press "Show a recovery".`);
+  expect(instruction).toBe(
+    `Open http://localhost:${page} and press "Simulate a stuck notification".`,
+  );
   expect(status).toMatch(/^Todoke \S+ is running\. Ctrl-C stops it\.\n.*demo events/);
   expect(rows.split("\n").map((row) => row.trim().split(/ {2,}/).slice(0, 2))).toEqual([
     ["Dashboard", `http://localhost:${page}`],

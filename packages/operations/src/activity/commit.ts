@@ -32,10 +32,10 @@ export async function commitAction(
   context: OperationsContext,
 ): Promise<void> {
   const { entry, effects = [], key } = action;
-  const { Ops } = context.tables;
+  const { tables } = context;
   const items = [
-    "outcome" in entry ? addJobResult(Ops, entry) : addAuditEntry(Ops, entry),
-    ...(key === undefined ? [] : [useIdempotencyKey(Ops, entry.actor, key, context.clock())]),
+    "outcome" in entry ? addJobResult(tables, entry) : addAuditEntry(tables, entry),
+    ...(key === undefined ? [] : [useIdempotencyKey(tables, entry.actor, key, context.clock())]),
     ...effects,
   ];
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {

@@ -5,6 +5,9 @@ import { type Cache, noCache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 
+/** After a deploy, Lambda can run the old code for a few more seconds. */
+export const ROLLOUT_MILLISECONDS = 10_000;
+
 const TIMEOUT_MILLISECONDS = 3_000;
 const withTimeout = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
 

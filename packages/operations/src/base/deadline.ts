@@ -1,3 +1,4 @@
+import { runWithTimeout } from "@todoke/core/base/timeout";
 import { ApiProblem } from "./problem.ts";
 
 /**
@@ -10,11 +11,17 @@ export function withDeadline<T>(
   service: string,
   read: Promise<T>,
 ): Promise<T> {
-  const timeout = Promise.withResolvers<never>();
   const detail = `${service} did not answer within ${milliseconds / 1_000} s.`;
-  const timer = setTimeout(
-    () => timeout.reject(new ApiProblem("unavailable", { detail })),
+  return runWithTimeout(
     milliseconds,
+    () => read,
+    () => {
+      throw new ApiProblem("unavailable", { detail });
+    },
   );
-  return Promise.race([read, timeout.promise]).finally(() => clearTimeout(timer));
 }
+
+export const READ_TIMEOUT_MILLISECONDS = 8_000;
+
+export const withReadDeadline = <T>(read: Promise<T>): Promise<T> =>
+  withDeadline(READ_TIMEOUT_MILLISECONDS, "DynamoDB", read);

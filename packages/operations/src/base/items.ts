@@ -1,5 +1,5 @@
 import { isoTime } from "@todoke/core/base/time";
-import type { TableClient } from "@todoke/core/dynamodb/get-items";
+import type { TableClient } from "@todoke/core/dynamodb/handle";
 import type { OperationsContext } from "./context.ts";
 
 /**
@@ -12,12 +12,8 @@ export const createSortableId = ({
 }: Pick<OperationsContext, "clock" | "random">): string =>
   `${isoTime(clock())}-${Array.from({ length: 10 }, () => Math.floor(random() * 36).toString(36)).join("")}`;
 
-/**
- * The argument that the functions of `@todoke/core/inbox` take.
- *
- * @param tableName by default the consumer's inbox
- */
-export const toInboxClient = (
-  context: OperationsContext,
-  tableName = context.tables.ProcessedEvents,
-): TableClient => ({ ...context, tableName });
+/** @param tableName a subscriber's inbox */
+export const toInboxClient = (context: OperationsContext, tableName: string): TableClient => ({
+  ...context,
+  tableName,
+});

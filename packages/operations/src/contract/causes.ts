@@ -3,13 +3,13 @@
 
 export interface CauseRow {
   /**
-   * Where the overview's picture of the pipeline shows the cause. A cause with a `subscriber` is
-   * shown at that subscriber.
+   * Where the overview's pipeline shows the cause: `consumer` is the stage Transaction, and `topic`
+   * the stage Notification. A cause with a `subscriber` is shown at that subscriber.
    */
   readonly part: "consumer" | "topic" | "subscriber" | "none";
   /**
-   * The cause's label in that picture: a key of the texts `pipeline.marks`, or `none` if the part's
-   * state says the same.
+   * The cause's label there: a key of the texts `pipeline.marks`, or `none` if the stage's
+   * health or one of its counts says the same.
    */
   readonly mark: string;
   /** The order of the cards. What stops all events has the lowest rank. */
@@ -86,7 +86,7 @@ const rows = {
   },
   consumer_paused: {
     part: "consumer",
-    mark: "paused",
+    mark: "pausing",
     rank: 20,
     page: "/system",
     alert: { about: "consumer", name: "paused", endsWith: "flow" },
@@ -94,7 +94,7 @@ const rows = {
   },
   dev_not_running: {
     part: "consumer",
-    mark: "notRunning",
+    mark: "none",
     rank: 30,
     page: "/",
     alert: { about: "consumer", name: "paused", endsWith: "flow" },
@@ -259,14 +259,14 @@ const rows = {
   },
   parked: {
     part: "topic",
-    mark: "stopped",
+    mark: "none",
     rank: 200,
     page: "/events?state=parked",
     alert: { about: "stopped", endsWith: "sending" },
   },
   dead_letters: {
     part: "consumer",
-    mark: "deadLetters",
+    mark: "none",
     rank: 210,
     page: "/dead-letters",
     alert: { about: "group", endsWith: "closing" },

@@ -1,17 +1,15 @@
+import { DAY_MILLISECONDS, MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import type { ErrorFacts } from "@todoke/core/base/error-facts";
 import { codeReasons, deployReasons } from "@todoke/core/base/reasons";
 import { placeOfError } from "@todoke/core/dead-letters/text";
-import { findDeployBefore } from "../activity/deploys.ts";
+import { findDeployBefore, ROLLOUT_MILLISECONDS } from "../activity/deploys.ts";
 import type * as c from "../contract.ts";
 import type { CountSuccesses, Span } from "./traffic.ts";
 
 // Compares a group of dead letters with the consumer's deploys and with the successful events of
 // its type. That shows which deploy probably caused the failures, whether a later one may have
-// fixed them, and what share of the events fails. It adds three fields to a group:
-//
-// - `deployed_at`: the deploy that probably caused the failures (`findLikelyDeploy`).
-// - `quiet_since_deploy_at`: a later deploy that may have fixed them (`findDeployAfter`).
-// - `out_of`: about how many events of the type were handled meanwhile, with the failed ones.
+// fixed them, and what share of the events fails. The results are the group's `deployed_at`,
+// `quiet_since_deploy_at` and `out_of`.
 
 type Group = c.DeadLetterGroup;
 
@@ -21,24 +19,15 @@ export interface Surroundings {
   readonly factsOf: (group: Pick<Group, "id">) => ErrorFacts;
   /** Newest first. */
   readonly deploys: readonly c.Deploy[];
-  /**
-   * Counts the successful events of a type in a span, from counters of whole minutes or hours.
-   * "outer" uses each counter that the span touches, and "inner" those that it covers completely.
-   * The result is undefined if the counters cannot tell.
-   */
   readonly countSuccesses: CountSuccesses;
   readonly now: number;
 }
 
-const MINUTE_MILLISECONDS = 60_000;
-/** After a deploy, Lambda can run the old code for a few more seconds. */
-const ROLLOUT_MILLISECONDS = 10_000;
 /** A fault that appears this soon after a deploy is probably from it, even if few events have it. */
 const SOON_MILLISECONDS = 15 * MINUTE_MILLISECONDS;
 /** One failure among more events than this points to the event, not to a deploy. */
 const RARE_ONE_IN = 100;
 const MARGIN_MILLISECONDS = 5 * MINUTE_MILLISECONDS;
-const DAY_MILLISECONDS = 24 * 60 * MINUTE_MILLISECONDS;
 
 /**
  * Whether a deploy can cause or fix this reason: it is a fault of the app's code, or of its

@@ -1,5 +1,6 @@
 // Counts the successful events of one type in a span of time, from the consumer's counters.
 // evidence.ts compares that with the failures of a group of dead letters.
+import { DAY_MILLISECONDS, HOUR_MILLISECONDS } from "@todoke/core/base/durations";
 import { isoTime } from "@todoke/core/base/time";
 import { MINUTE_CHART_DAYS } from "@todoke/core/ops/kinds";
 import { readCounterItems } from "@todoke/core/telemetry/counter-reads";
@@ -26,10 +27,9 @@ export type CountSuccesses = (
   edges: "outer" | "inner",
 ) => Promise<number | undefined>;
 
-const HOUR_MILLISECONDS = STEPS.hour.milliseconds;
 /** A longer or older span is read from the rows of hours. */
 const MINUTES_UP_TO_MILLISECONDS = 2 * HOUR_MILLISECONDS;
-const MINUTES_KEPT_MILLISECONDS = (MINUTE_CHART_DAYS - 1) * 24 * HOUR_MILLISECONDS;
+const MINUTES_KEPT_MILLISECONDS = (MINUTE_CHART_DAYS - 1) * DAY_MILLISECONDS;
 /** One query reads at most this many rows. There is one per period and event type. */
 const MAX_ROWS = 500;
 /** A busy process saves its counts on a later invocation, usually within this time. */

@@ -10,7 +10,6 @@ import { listDeploys } from "@todoke/core/ops/deploys";
 import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
 import { findDeployBefore } from "../activity/deploys.ts";
 import type { OperationsContext } from "../base/context.ts";
-import { toInboxClient } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, hasRole } from "../contract/caller.ts";
 import { toErrorFields } from "../contract/error-facts.ts";
@@ -29,7 +28,7 @@ export async function findRecorded(eventIds: readonly string[], context: Operati
   const options = createReadOptions(() => limits.callTimeoutMilliseconds);
   const [rows, receipts] = await Promise.all([
     readRows(eventIds, context),
-    findReceipts(toInboxClient(context), eventIds, options),
+    findReceipts(context, eventIds, options),
   ]);
   return (eventId = ""): RecordedEvent | undefined => {
     const [row, receipt] = [rows.get(eventId), receipts.get(eventId)];
@@ -52,7 +51,6 @@ export async function loadDeadLetterViews(
     const { message_id, kind, status, group, reason, event_type, subscriber } = row;
     const { sent_at, failed_at, closed_at, receive_count, version } = row;
     const event = findEvent(row.event_id);
-    // `moved`: a job has redriven it, and the consumer has not processed it yet.
     const queued = status === "open" && row.job?.outcome === "moved";
     const ttl = bodyTtl(row);
     const needsDecision = kind === "dead_letter" && status === "open" && !queued;
@@ -89,12 +87,7 @@ export async function loadDeadLetterViews(
   });
 }
 
-/**
- * For an open dead letter whose event id is recorded.
- *
- * @returns `other_version` if the id was recorded with other content, `meanwhile` if it was
- * recorded with the same type after the first failure, and otherwise undefined
- */
+/** For an open dead letter whose event id is recorded. */
 function compareWithRecorded(row: DeadLetterRow, event: RecordedEvent): c.DeadLetter["recorded"] {
   if (row.reason === "payload_mismatch") return "other_version";
   // A guessed id can be that of another event: an order's cancellation holds the order's id.

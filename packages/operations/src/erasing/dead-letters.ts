@@ -105,10 +105,7 @@ export const planDeadLetterErasure: PlanErasure = async ({ item, entry, timeLeft
   ]);
   return {
     entry: { ...entry, event_id: after.event_id, target: row.message_id },
-    effects: [
-      ...writes,
-      ...notes.flatMap((note) => eraseNote(context.tables.Ops, note, () => true)),
-    ],
+    effects: [...writes, ...notes.flatMap((note) => eraseNote(context.tables, note, () => true))],
   };
 };
 

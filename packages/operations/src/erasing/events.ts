@@ -68,10 +68,10 @@ export const planEventErasure: PlanErasure = async ({ item, entry }, context) =>
   const isPending = status === "pending";
   if (isPending && !item.force) return "unfinished";
 
-  const erase = eraseContent(context.tables.ProcessedEvents, stored, entry.at);
+  const erase = eraseContent(context.tables, stored, entry.at);
   // An erased pending row becomes an event without a notification. This flag in Ops tells the API
   // that such events exist.
-  const flag = flagNoNotification(context.tables.Ops);
+  const flag = flagNoNotification(context.tables);
   return isPending
     ? {
         entry: { ...entry, event_id, before: { status, attempts, parked_at } },

@@ -45,7 +45,7 @@ function parseNoteId(noteId: string): NoteKey {
 export const planNoteErasure: PlanErasure = async ({ item, find, entry }, context) => {
   const note = await findNote(parseNoteId(item.id), context);
   if (note === undefined) return "not_found";
-  const effects = eraseNote(context.tables.Ops, note, (text) => find(text) !== undefined);
+  const effects = eraseNote(context.tables, note, (text) => find(text) !== undefined);
   return effects.length === 0
     ? "already_erased"
     : { entry: { ...entry, target: item.id }, effects };

@@ -52,7 +52,7 @@ export async function republish(
   const entry = result
     ? { ...result, before }
     : createAuditEntry("event.republish", actor, context, { event_id: eventId, before });
-  const effect = claimToRepublish(context.tables.ProcessedEvents, row, { due_at: dueAt, attempts });
+  const effect = claimToRepublish(context.tables, row, { due_at: dueAt, attempts });
   await commitAction({ entry, effects: [effect], key: actor.key }, timeLeft, context);
 
   const pending = {
@@ -106,6 +106,6 @@ export async function unpark(
     event_id: eventId,
     before: pickPublishState(row),
   });
-  const effect = restartStopped(context.tables.ProcessedEvents, { ...row, parked_at }, entry.at);
+  const effect = restartStopped(context.tables, { ...row, parked_at }, entry.at);
   await commitAction({ entry, effects: [effect], key: actor.key }, timeLeft, context);
 }

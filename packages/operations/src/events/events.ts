@@ -1,8 +1,5 @@
 // Lists and counts the events of the inbox for the API. Each index has 16 shards, so a list merges
 // the keys of all shards.
-//
-// The API calls a stopped event `parked`, and an overdue one `stale`. In a filter, `pending`
-// includes the overdue events, and `on_time` leaves them out.
 import { parseForCopy } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { utf8Bytes } from "@todoke/core/base/text";
@@ -22,7 +19,6 @@ import pMap from "p-map";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { decodeCursor, encodeCursor, type PageRequest } from "../base/cursor.ts";
-import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { computeExpiryWindow, expiresWithin } from "./expiry-window.ts";
 
@@ -49,20 +45,20 @@ export function readRows(
   context: OperationsContext,
   columns: readonly string[] = SUMMARY,
 ): Promise<ReadonlyMap<string, InboxRow>> {
-  return findRows(toInboxClient(context), eventIds, { columns });
+  return findRows(context, eventIds, { columns });
 }
 
 export const readStoredRow = (
   eventId: string,
   context: OperationsContext,
-): Promise<Item | undefined> => findStoredRow(toInboxClient(context), eventId);
+): Promise<Item | undefined> => findStoredRow(context, eventId);
 
 /** Reads the receipts of recorded events without their fingerprints, from which a payload could be guessed. */
 export async function readReceipts(
   eventIds: readonly string[],
   context: OperationsContext,
 ): Promise<c.Receipt[]> {
-  const receipts = await findReceipts(toInboxClient(context), eventIds);
+  const receipts = await findReceipts(context, eventIds);
   return [...receipts.values()]
     .filter(({ superseded }) => !superseded)
     .map(({ event_id, event_type, recorded_at, marked }) => ({
@@ -126,7 +122,7 @@ export async function readKeys(
   const isPastEnd = isAscending ? isAbove : isBelow;
   if (isPastEnd) return { keys: [], ids: [], count: 0, rest: [] };
   const start = isBelow || isAbove ? undefined : after;
-  const { entries, count, last } = await queryIndex(toInboxClient(context), range, {
+  const { entries, count, last } = await queryIndex(context, range, {
     startKey: start && toStartKey(range, { id: start[0], time: start[1] }),
     limit: options.Limit,
     isCount: options.Select === "COUNT",

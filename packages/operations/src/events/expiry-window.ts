@@ -1,13 +1,12 @@
 // Where to find the events that expire soon. No index has the TTL, but nearly every event is sent
 // as it is recorded, so its TTL follows from its place in the timeline.
+import { DAY_MILLISECONDS, HOUR_MILLISECONDS } from "@todoke/core/base/durations";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 
-const HOUR_MILLISECONDS = 3_600_000;
-const DAY_MILLISECONDS = 24 * HOUR_MILLISECONDS;
 const MILLISECONDS: Readonly<Record<c.ExpiresWithin, number>> = {
   hour: HOUR_MILLISECONDS,
   day: DAY_MILLISECONDS,

@@ -1,6 +1,7 @@
 // Counts how many inbox rows there are, and how many of them are finished: sent, or without a
 // notification. The consumer's counters cannot say that: they have no expiry, and a process keeps
 // its last counts until its next batch.
+import { HOUR_MILLISECONDS } from "@todoke/core/base/durations";
 import { limits } from "@todoke/core/base/limits";
 import { readFewRecorded } from "@todoke/core/inbox/few-recorded";
 import type { IndexEntry } from "@todoke/core/inbox/indexes";
@@ -9,7 +10,6 @@ import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { mayLackNotifications } from "@todoke/core/telemetry/no-notification";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
-import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { readRows } from "./events.ts";
 import { roundEstimate, sampleEvenly } from "./sample.ts";
@@ -26,7 +26,6 @@ const SAMPLE_ROWS = 100;
 /** An estimate is used this long per event, because a larger one reads more keys. */
 const MILLISECONDS_PER_EVENT = 30;
 const LONGEST_CACHE_MILLISECONDS = 300_000;
-const HOUR_MILLISECONDS = 3_600_000;
 
 /** Counts a small inbox exactly, at each call. A large one is estimated. */
 export function countInbox(cache: Cache, context: OperationsContext): Promise<c.InboxCounts> {
@@ -79,7 +78,7 @@ async function countFew(
  * @returns `many` if there are too many to count exactly
  */
 async function readAllKeys(context: OperationsContext): Promise<readonly IndexEntry[] | "many"> {
-  const scanned = await readFewRecorded(toInboxClient(context), FEW_EVENTS);
+  const scanned = await readFewRecorded(context, FEW_EVENTS);
   if (scanned) return scanned;
   const { keys, capped } = await readShards({}, allShards(), FEW_KEYS_PER_SHARD, context);
   return capped ? "many" : keys;

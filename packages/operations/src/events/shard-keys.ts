@@ -2,7 +2,6 @@
 import { isoTime } from "@todoke/core/base/time";
 import { readFewUnsent } from "@todoke/core/inbox/few-unsent";
 import type { OperationsContext } from "../base/context.ts";
-import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { readKeys } from "./events.ts";
 
@@ -36,7 +35,7 @@ export async function readUnsent(
   shards: readonly string[],
   context: OperationsContext,
 ): Promise<ReadonlyMap<string, UnsentState>> {
-  const few = await readFewUnsent(toInboxClient(context), FEW_UNSENT);
+  const few = await readFewUnsent(context, FEW_UNSENT);
   const read = async (state: "pending" | "parked") =>
     few?.[state] ?? (await readShards({ state }, shards, MOST_KEYS, context)).keys;
   const [pending, parked] = await Promise.all([read("pending"), read("parked")]);

@@ -9,7 +9,6 @@ import {
 import { allShards, type InboxRow } from "@todoke/core/inbox/row";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import type { OperationsContext } from "../base/context.ts";
-import { toInboxClient } from "../base/items.ts";
 
 export interface Range {
   readonly from?: string | undefined;
@@ -53,7 +52,7 @@ export async function readTimeline(
   const firstPages = await queryShards({ from, to }, keysPerShard, context);
   const [end] = firstPages.flatMap(({ last }) => last?.time ?? []).toSorted();
   const readUpToEnd = (shard: string) =>
-    queryWholeRange(toInboxClient(context), toTimelineRange(shard, { from, to: end }));
+    queryWholeRange(context, toTimelineRange(shard, { from, to: end }));
   const shards = end
     ? await Promise.all(allShards().map(readUpToEnd))
     : firstPages.map(({ entries }) => entries);
@@ -63,7 +62,5 @@ export async function readTimeline(
 /** The oldest keys of each shard of the timeline. */
 export const queryShards = (period: Period, limit: number, context: OperationsContext) =>
   Promise.all(
-    allShards().map((shard) =>
-      queryIndex(toInboxClient(context), toTimelineRange(shard, period), { limit }),
-    ),
+    allShards().map((shard) => queryIndex(context, toTimelineRange(shard, period), { limit })),
   );

@@ -37,7 +37,7 @@ export async function setConsumerPaused(
   const entry = createAuditEntry(paused ? "consumer.pause" : "consumer.resume", by, context);
   const { id: audit_id, actor, at, reason = "" } = entry;
   const request: ConsumerPause = { audit_id, paused, by: actor, at, reason, applied: false };
-  const effects = [requestConsumerPause(context.tables.Ops, request)];
+  const effects = [requestConsumerPause(context.tables, request)];
   await commitAction({ entry, effects, key: by.key }, timeLeft, context);
   // The request is stored, so a failure here only delays it.
   await applyPauseRequest(request, consumer, timeLeft, context).catch(() => {});

@@ -26,7 +26,7 @@ export async function markWarningsFixed(
     const issues = [{ path: "up_to", message: "is after the last warning" }];
     throw new ApiProblem("invalid_request", { issues });
   }
-  const effects = [markLostWorkFixed(context.tables.Ops, stored, up_to)];
+  const effects = [markLostWorkFixed(context.tables, stored, up_to)];
   const target = [subscriber, event_type, warning_code].filter(Boolean).join(" ");
   const entry = createAuditEntry("lost_work.mark_fixed", by, context, { target, up_to });
   await commitAction({ entry, effects, key: by.key }, timeLeft, context);

@@ -1,4 +1,5 @@
 import { inBatches } from "@todoke/core/base/batches";
+import { HOUR_MILLISECONDS } from "@todoke/core/base/durations";
 import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { listDeploys } from "@todoke/core/ops/deploys";
@@ -21,7 +22,6 @@ import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
 import { findWaitingPeaks } from "./waiting.ts";
 
-const HOUR_MILLISECONDS = 3_600_000;
 const MOST_POINTS = 2_000;
 /** A busy process saves its counts on a later invocation, usually within this time. */
 const LATE_MILLISECONDS = 60_000;

@@ -1,5 +1,6 @@
 // Builds the overview, and the parts of it that have a route of their own. The steps are: read the
 // facts (read/), judge them (rules/), and save the samples for the next time (memory.ts).
+
 import { readOverviewFlags } from "@todoke/core/ops/overview-flags";
 import { readLatestSamples } from "@todoke/core/ops/samples";
 import { readSweeperState } from "@todoke/core/ops/sweeper-state";
@@ -7,15 +8,16 @@ import { readDefinitions } from "@todoke/core/telemetry/definitions";
 import { readDeploys } from "../activity/deploys.ts";
 import { noCache } from "../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../base/context.ts";
+import { withReadDeadline } from "../base/deadline.ts";
 import type * as c from "../contract.ts";
 import { readGroups } from "../dead-letters/groups.ts";
+import type { IgnoredReading } from "../ignored/read.ts";
 import type { QueueFacts, SubscriptionFacts } from "../retrying/queue-facts.ts";
 import type { Facts } from "./facts.ts";
 import { readFirstRound, readSweeperFacts } from "./read/first-round.ts";
-import type { IgnoredReading } from "./read/ignored.ts";
 import { completeQueue } from "./read/queues.ts";
 import { readSecondRound } from "./read/second-round.ts";
-import { type Sources, withReadDeadline } from "./read/sources.ts";
+import type { Sources } from "./read/sources.ts";
 import { readTopic } from "./read/subscribers.ts";
 import { judgeSubscriberQueue } from "./rules/give-ups.ts";
 import { compareSubscribers } from "./rules/handlers.ts";
@@ -42,8 +44,6 @@ export async function readOverview(
 }> {
   const flagsPromise = readOverviewFlags(context);
   const [store, firstFacts] = await Promise.all([
-    // `watch` is the row of Ops that has the earlier samples. `store` has them as `memory`, and
-    // saves the next ones.
     withReadDeadline(flagsPromise).then(({ watch }) => sources.openMemory(watch)),
     readFirstRound(query, flagsPromise, sources, context),
   ]);

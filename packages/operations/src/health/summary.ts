@@ -1,5 +1,6 @@
 // The dashboard's summary of the notifications that were sent. Counting a day's rows would cost
 // more with every event, so the recent figures come from the counters and from the sweeper's runs.
+import { HOUR_MILLISECONDS } from "@todoke/core/base/durations";
 import { isoTime } from "@todoke/core/base/time";
 import { listRunsIn } from "@todoke/core/ops/sweeper-runs";
 import type { Cache } from "../base/cache.ts";
@@ -8,7 +9,6 @@ import type * as c from "../contract.ts";
 import { countInbox } from "../events/inbox-counts.ts";
 import { readFigures } from "./metrics.ts";
 
-const HOUR_MILLISECONDS = 3_600_000;
 const NAMED_EVENTS = 3;
 /** An hour has a row for each event type. A day of many types is too large to read at each poll. */
 const FEW_ROWS = 100;

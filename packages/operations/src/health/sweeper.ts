@@ -18,8 +18,8 @@ export async function setSweeperPause(
   context: OperationsContext,
 ): Promise<void> {
   const entry = createAuditEntry(pause ? "sweeper.pause" : "sweeper.resume", by, context);
-  const { Ops } = context.tables;
-  const effect = pause ? pauseSweeper(Ops, entry, pause.until) : resumeSweeper(Ops, entry);
+  const { tables } = context;
+  const effect = pause ? pauseSweeper(tables, entry, pause.until) : resumeSweeper(tables, entry);
   await commitAction({ entry, effects: [effect], key: by.key }, timeLeft, context);
 }
 

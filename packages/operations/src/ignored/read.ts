@@ -1,24 +1,20 @@
-// The rule in stats/ignored-types.ts finds event types that the consumer used to record, and that a
-// wildcard in `ignore` now drops. This file reads what the rule needs: its state, which the sweeper
-// has saved, and the counters of all minutes since then.
-//
-// In that state, `read_from` is the time before which minutes are not read again. `read_at` is when
-// the sweeper last read all later ones. Both are 0 at first.
+// Reads what rule.ts needs: the state that the sweeper has saved, and the counters of all minutes
+// since then.
+import { DAY_MILLISECONDS, MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import { limits } from "@todoke/core/base/limits";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { IgnoredColumns } from "@todoke/core/ops/columns";
-import type { Cache } from "../../base/cache.ts";
-import type { OperationsContext } from "../../base/context.ts";
+import type { Cache } from "../base/cache.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { withReadDeadline } from "../base/deadline.ts";
 import {
   type CounterRow,
   readCounterRows,
   toCounterPeriod,
   toCounterRow,
-} from "../../stats/counter-rows.ts";
-import { NOTHING_TRACKED } from "../../stats/ignored-types.ts";
-import { withReadDeadline } from "./sources.ts";
+} from "../stats/counter-rows.ts";
+import { NOTHING_TRACKED } from "./rule.ts";
 
-const MINUTE = 60_000;
 export const MOST_PAGES = 4;
 
 export interface IgnoredReading {
@@ -46,11 +42,13 @@ export async function readIgnored(
   const recent = minuteItems.map((item) => toCounterRow("minute", item));
   const firstRecent = toCounterPeriod(
     "minute",
-    context.clock() - (limits.recentMinutes - 1) * MINUTE,
+    context.clock() - (limits.recentMinutes - 1) * MINUTE_MILLISECONDS,
   );
   if (toCounterPeriod("minute", saved.read_at) >= firstRecent) return { saved, minutes: recent };
   const read = () => readUnsettledMinutes(saved, context);
-  const reading = withReadDeadline(cache(`minutes from ${saved.read_from}`, read, () => MINUTE));
+  const reading = withReadDeadline(
+    cache(`minutes from ${saved.read_from}`, read, () => MINUTE_MILLISECONDS),
+  );
   // A failure must not stop all alerts. The sweeper's task reads these minutes again.
   const earlier = await reading.catch((error) => context.logFallback?.("counters not read", error));
   return { saved, minutes: mergeCounterRows(earlier?.rows ?? [], recent) };
@@ -59,7 +57,7 @@ export async function readIgnored(
 /** The minutes that can still change the saved state, the oldest first. At first that is one day. */
 export async function readUnsettledMinutes(saved: IgnoredColumns, context: OperationsContext) {
   const now = context.clock();
-  const from = saved.read_from || now - 24 * 60 * MINUTE;
+  const from = saved.read_from || now - DAY_MILLISECONDS;
   const range = { from: toCounterPeriod("minute", from), to: toCounterPeriod("minute", now) };
   const { rows, isCapped } = await readCounterRows(
     { ...range, step: "minute", isNewestFirst: false, mostPages: MOST_PAGES },

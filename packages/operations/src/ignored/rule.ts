@@ -22,7 +22,7 @@ import type {
 import { addTo, type Sums } from "@todoke/core/telemetry/counters";
 import { type IgnoredCount, shortHash } from "@todoke/core/telemetry/ignored-columns";
 import { NO_TYPE } from "@todoke/core/telemetry/type-columns";
-import type { CounterRow } from "./counter-rows.ts";
+import type { CounterRow } from "../stats/counter-rows.ts";
 
 /** These two limits keep the state, which is one row in Ops, below DynamoDB's 400 KB. */
 const MOST_RECORDED = 4_000;
@@ -58,10 +58,6 @@ export function classifyTrackedType(type: TrackedType): "handled" | "unreported"
 
 type InMinute = IgnoredCount & { readonly start: number };
 
-/**
- * A row has room for few types, and counts the others under `NO_TYPE`. `samples` names some of
- * those.
- */
 const listIgnoredCounts = (rows: readonly CounterRow[]): InMinute[] =>
   rows
     .flatMap(({ start, ignored, samples }) =>
@@ -76,9 +72,7 @@ export const listWildcardTypes = (rows: readonly CounterRow[]): string[] => [
 /**
  * Adds what the rows show to the state, in two steps:
  *
- * 1. It updates `recorded`, which has a hash of each type that was ever recorded, and
- *    `recorded_by`, the time by which all of those had been recorded. A row's `lasts` say when each
- *    type was last recorded.
+ * 1. It updates `recorded` and `recorded_by`, from `history` and the rows' `lasts`.
  * 2. It updates each type that is tracked already, and each recorded type that a wildcard has
  *    ignored.
  *

@@ -10,10 +10,10 @@
 // 3. It asks the consumer which of the ignored types it handles now.
 // 4. It saves the state, if that has changed.
 //
-// In the state, minutes before `read_from` are not read again, and `read_at` is when all later
-// minutes were last read. Two sweeps at once are harmless: each saves a state that is right up to
-// its own `read_from`.
+// Two sweeps at once are harmless: each saves a state that is right up to its own `read_from`.
+
 import { isDeepStrictEqual } from "node:util";
+import { HOUR_MILLISECONDS, MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
@@ -21,43 +21,36 @@ import type { IgnoredColumns } from "@todoke/core/ops/columns";
 import { saveIgnoredTypes } from "@todoke/core/ops/event-types";
 import { shortHash } from "@todoke/core/telemetry/ignored-columns";
 import { needsRecord } from "@todoke/core/telemetry/probe";
-import { noCache } from "@todoke/operations/base/cache";
-import type { OperationsContext } from "@todoke/operations/base/context";
-import { sendProbe } from "@todoke/operations/base/invoke";
-import {
-  type IgnoredReading,
-  MOST_PAGES,
-  mergeCounterRows,
-  readUnsettledMinutes,
-} from "@todoke/operations/health/read/ignored";
-import { withReadDeadline } from "@todoke/operations/health/read/sources";
-import { ROLLOUT_MILLISECONDS } from "@todoke/operations/health/rules/traffic";
-import {
-  type CounterRow,
-  readCounterRows,
-  toCounterPeriod,
-} from "@todoke/operations/stats/counter-rows";
+import { ROLLOUT_MILLISECONDS } from "../activity/deploys.ts";
+import { noCache } from "../base/cache.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { withReadDeadline } from "../base/deadline.ts";
+import { sendProbe } from "../base/invoke.ts";
+import { type CounterRow, readCounterRows, toCounterPeriod } from "../stats/counter-rows.ts";
+import { readKnownTypes } from "../stats/known-types.ts";
+import { countStoredRows } from "../stats/stored-rows.ts";
+import { type IgnoredReading, MOST_PAGES, mergeCounterRows, readUnsettledMinutes } from "./read.ts";
 import {
   classifyTrackedType,
   forgetBefore,
   isStillIgnored,
   listWildcardTypes,
   trackIgnored,
-} from "@todoke/operations/stats/ignored-types";
-import { readKnownTypes } from "@todoke/operations/stats/known-types";
-import { countStoredRows } from "@todoke/operations/stats/stored-rows";
+} from "./rule.ts";
 
-const MINUTE = 60_000;
 /** The state is saved often enough that an overview's recent minutes always reach back to `read_at`. */
-const CATCH_UP_MILLISECONDS = (limits.recentMinutes - 2) * MINUTE;
+const CATCH_UP_MILLISECONDS = (limits.recentMinutes - 2) * MINUTE_MILLISECONDS;
 /** A frozen process saves its counts late, and into the minutes that they belong to. */
-const LATE_MILLISECONDS = 30 * MINUTE;
+const LATE_MILLISECONDS = 30 * MINUTE_MILLISECONDS;
 /**
  * The history (hourly counters and the inbox) is searched for at most this many ignored types.
  * Otherwise invented types would make every sweep read it.
  */
 const MOST_CHECKED = 300;
-const ASK_AGAIN_MILLISECONDS = { unanswered: 5 * MINUTE, answered: 60 * MINUTE } as const;
+const ASK_AGAIN_MILLISECONDS = {
+  unanswered: 5 * MINUTE_MILLISECONDS,
+  answered: HOUR_MILLISECONDS,
+} as const;
 const PROBE_MILLISECONDS = 12_000;
 const SAVE_MILLISECONDS = 1_000;
 
@@ -133,10 +126,10 @@ async function addMinutesToState(
   // If not all minutes could be read, the next sweep continues at the last one that was read.
   // Otherwise only the minutes that can still get late counts are read again.
   const nextReadFrom = isCapped
-    ? Math.min(rows.at(-1)?.start ?? from, now - limits.recentMinutes * MINUTE)
+    ? Math.min(rows.at(-1)?.start ?? from, now - limits.recentMinutes * MINUTE_MILLISECONDS)
     : Math.max(Math.min(from, now), now - LATE_MILLISECONDS);
   const read_at = isCapped ? state.read_at : now;
-  return { ...forgetBefore(next, nextReadFrom - (nextReadFrom % MINUTE)), read_at };
+  return { ...forgetBefore(next, nextReadFrom - (nextReadFrom % MINUTE_MILLISECONDS)), read_at };
 }
 
 /**
@@ -146,7 +139,7 @@ async function addMinutesToState(
  *
  * That is repeated once for each new type that a wildcard ignores, and then with the inbox, because
  * the counters can lack a type: a deploy ends the processes that still hold counts, and the oldest
- * counters name no types. `checked` has the hashes of the types for which this was done.
+ * counters name no types.
  *
  * @returns the new state. `isComplete` is false if there were too many hours to read.
  */
@@ -159,7 +152,6 @@ async function trackWithHistory(
     .map(shortHash)
     .filter((hash) => !state.checked.includes(hash))
     .slice(0, MOST_CHECKED - state.checked.length);
-  // `read_at` is 0 before the first sweep.
   if (state.read_at > 0 && unchecked.length === 0) {
     return { next: trackIgnored(state, rows), isComplete: true };
   }
@@ -173,8 +165,7 @@ async function trackWithHistory(
     // Counts the inbox rows of all times: since epoch 0.
     unchecked.length > 0 ? countStoredRows(0, noCache, context) : [],
   ]);
-  // The third argument says when events of each type were recorded.
-  const next = trackIgnored(state, rows, [
+  const history = [
     ...knownTypes.types,
     ...hours.rows.flatMap(({ lasts }) => lasts),
     ...[...stored].map(([event_type, storedRows]) => ({
@@ -182,7 +173,8 @@ async function trackWithHistory(
       at: storedRows.recordedAt || 0,
       is_rough: false,
     })),
-  ]);
+  ];
+  const next = trackIgnored(state, rows, history);
   // The summary of known types grows with each sweep, so a later one can read all hours.
   if (hours.isCapped) return { next, isComplete: false };
   return { next: { ...next, checked: [...state.checked, ...unchecked] }, isComplete: true };
@@ -195,10 +187,10 @@ async function trackWithHistory(
 async function probeHandledTypes(
   state: IgnoredColumns,
   deployedAt: string | undefined,
-  { consumer, dynamodb, tables, clock }: OperationsContext,
+  context: OperationsContext,
 ): Promise<IgnoredColumns> {
+  const { consumer, clock } = context;
   const types = state.types.flatMap((type) =>
-    // "reported": the type is still ignored, and its `sweeps_left` is 0.
     classifyTrackedType(type) === "reported" ? type.event_type : [],
   );
   const now = clock();
@@ -211,7 +203,7 @@ async function probeHandledTypes(
 
   const invoked = await sendProbe(consumer, {
     probe: { types },
-    withRecord: await needsRecord(dynamodb, tables.Ops),
+    withRecord: await needsRecord(context),
     abortSignal: AbortSignal.timeout(PROBE_MILLISECONDS),
   }).catch(() => undefined);
   const { handledTypes } = asObject(invoked?.kind === "answered" ? invoked.answer : {});

@@ -1,5 +1,5 @@
-// An operator corrects the body of a dead letter, and a job redrives it (sends it to the event
-// queue again). A separate request can first ask the consumer whether it accepts the new body.
+// An operator corrects the body of a dead letter, and a job redrives it. A separate request can
+// first ask the consumer whether it accepts the new body.
 import { type Json, parseJson, parseStructure } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { printable, textFault } from "@todoke/core/base/text";
@@ -58,7 +58,7 @@ export async function checkCorrectedBody(
     context.consumer &&
     (await sendProbe(context.consumer, {
       fields,
-      withRecord: await needsRecord(context.dynamodb, context.tables.Ops),
+      withRecord: await needsRecord(context),
       abortSignal: abortBefore(timeLeft, 1_000),
     }));
   const response = invocation?.kind === "answered" && invocation.answer;

@@ -1,5 +1,5 @@
-// Finds the events of a chain (an event, its causes and its follow-ups: see chain.ts). Each can be
-// in the inbox, a receipt, a retry row or a dead letter. All are read by key.
+// Finds the events of a chain. Each can be in the inbox, a receipt, a retry row or a dead letter.
+// All are read by key.
 
 import { queryByEvent } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
@@ -8,7 +8,6 @@ import { findReceipts } from "@todoke/core/inbox/reads";
 import { findCausedByText } from "@todoke/core/messages/caused-by";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
-import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { computeEventState, readRows } from "../events/events.ts";
 import { readConsumerRetries } from "../retrying/of-event.ts";
@@ -50,14 +49,13 @@ export async function findChainEvents<Ref extends Reference>(
   const messageIds = [...new Set(references.flatMap(({ message_id }) => message_id || []))];
   // Receipts before rows: an event that is recorded in between must not look expired.
   const [receipts, deadLetters] = await Promise.all([
-    findReceipts(toInboxClient(context), ids),
+    findReceipts(context, ids),
     readDeadLetters(messageIds, context),
   ]);
   const rows = await readRows(ids, context);
 
   async function find(reference: Reference): Promise<FoundEvent> {
-    // The event went to another component. An event here with the same id and type says nothing
-    // about it.
+    // An event here with the same id and type says nothing about one in another component.
     if (reference.component !== undefined) return { ...reference, state: "unknown" };
     const { event_id = "", message_id: messageId = "" } = reference;
     const row = rows.get(event_id);

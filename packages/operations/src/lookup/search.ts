@@ -10,7 +10,6 @@ import { DEPTH_ATTRIBUTE } from "@todoke/core/messages/depth";
 import { parseTraceId } from "@todoke/core/messages/trace";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
-import { toInboxClient } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
@@ -88,7 +87,7 @@ const addUndeliveredAndRetrying = async (
 
 async function readReceipts(ids: readonly string[], context: OperationsContext) {
   const options = createReadOptions(() => limits.callTimeoutMilliseconds);
-  return [...(await findReceipts(toInboxClient(context), ids, options)).values()];
+  return [...(await findReceipts(context, ids, options)).values()];
 }
 
 /** Leaves out the fingerprint, from which a payload could be guessed. */
@@ -107,7 +106,7 @@ async function queryIdsByPrefix(terms: readonly string[], context: OperationsCon
   // it: "order 10532" gives the term "10532", which finds `order-10532`.
   const page = { idTerms: terms, isNewestFirst: true };
   const pages = await Promise.all(
-    allShards().map((shard) => queryIndex(toInboxClient(context), toTimelineRange(shard), page)),
+    allShards().map((shard) => queryIndex(context, toTimelineRange(shard), page)),
   );
   const newest = pages
     .flatMap(({ entries }) => entries.slice(0, MAX_LOOKUP_HITS))

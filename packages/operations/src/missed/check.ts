@@ -22,14 +22,20 @@ import {
 import { deleteReopened } from "@todoke/core/ops/reopened";
 import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
 import { withDeadline } from "../base/deadline.ts";
-import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { readTimeline, sortInRecordedOrder } from "../events/timeline.ts";
 import type { MessagingFacts } from "../retrying/queue-facts.ts";
+import { lookAtQueue } from "./left-queue.ts";
 import { checkReopened, readReopened } from "./reopened.ts";
 import { hasTime, type Run, reportMissed } from "./report.ts";
 import { checkResent } from "./resent.ts";
-import * as rule from "./rule.ts";
+import {
+  type CheckedEvent,
+  createMissedCheck,
+  isCheckDue,
+  MISSED_AFTER_MILLISECONDS,
+  toCheckedEvent,
+} from "./rule.ts";
 import {
   type CheckedSubscriber,
   findSubscriberQueue,
@@ -37,6 +43,7 @@ import {
   readFilterHold,
   toCheckedSubscriber,
 } from "./subscriber.ts";
+import { judgeEvents, needsReceipts, noteOwnFilterRemoved, trackHandlers } from "./wanted.ts";
 
 /** A page has up to 4,000 events, without their notifications. Only one is in memory at a time. */
 const KEYS_PER_SHARD = 250;
@@ -80,9 +87,9 @@ export async function findMissedNotifications(
   // notifications, and the check finds them once the subscription is back.
   for (const [id, { inbox }] of saved)
     if (!topic.inboxes.includes(inbox)) await deleteMissedCheck(id, run);
-  // `reopened` lists, by subscriber, the notifications that a job has reopened. Removing a
-  // subscriber deletes all its waiting notifications, so its list is deleted too. A subscriber that
-  // is still subscribed keeps its list, also if a restore has given its inbox another name.
+  // Removing a subscriber deletes all its waiting notifications, so its list of reopened ones is
+  // deleted too. A subscriber that is still subscribed keeps its list, also if a restore has given
+  // its inbox another name.
   for (const [name, batches] of reopened) {
     if (topic.subscriptions.some((subscription) => subscription.name === name)) continue;
     const gone = batches.filter(({ inbox }) => !topic.inboxes.includes(inbox));
@@ -104,21 +111,21 @@ export async function findMissedNotifications(
     const { name, inbox } = subscription;
     if (inbox === undefined || !topic.inboxes.includes(inbox)) continue;
     const before =
-      saved.get(missedCheckId(name, inbox)) ?? rule.createMissedCheck(inbox, now, lastSweepAt ?? 0);
+      saved.get(missedCheckId(name, inbox)) ?? createMissedCheck(inbox, now, lastSweepAt ?? 0);
     const subscriberOrReason = toCheckedSubscriber(subscription, queues);
     const { progress } = overview.subscribers?.find((listed) => listed.name === name) ?? {};
     if (typeof subscriberOrReason === "string") {
-      // A string is the reason why the subscriber cannot be checked. Its queue is still watched: a
-      // subscriber that has only failed so far is later checked from here.
+      // The subscriber cannot be checked, but its queue is still watched: a subscriber that has only
+      // failed so far is later checked from here.
       const queue = findSubscriberQueue(subscription, queues);
-      const check = queue ? rule.lookAtQueue(before, queue, progress, now) : before;
+      const check = queue ? lookAtQueue(before, queue, progress, now) : before;
       reopenedOnlyTurns.push({ subscriber: { name }, check });
       continue;
     }
-    const tracked = rule.trackHandlers(before, subscriberOrReason, now);
+    const tracked = trackHandlers(before, subscriberOrReason, now);
     turns.push({
       subscriber: subscriberOrReason,
-      check: rule.lookAtQueue(tracked, subscriberOrReason.queue, progress, now),
+      check: lookAtQueue(tracked, subscriberOrReason.queue, progress, now),
     });
   }
 
@@ -131,7 +138,7 @@ export async function findMissedNotifications(
   });
   const lastEventAt = Date.parse(overview.pipeline.last_event_at ?? "");
   const isDue = ({ check, error }: Turn) =>
-    error === undefined && !isHeldByFilter(check) && rule.isCheckDue(check, lastEventAt, now);
+    error === undefined && !isHeldByFilter(check) && isCheckDue(check, lastEventAt, now);
   await checkEvents(turns.filter(isDue), run);
   await Promise.all(allTurns.map(({ subscriber, check }) => save(subscriber.name, check)));
   for (const { error } of allTurns) if (error !== undefined) throw error;
@@ -171,10 +178,6 @@ async function advanceTurns<AnyTurn extends Turn<unknown>>(
   await Promise.all(steps);
 }
 
-/**
- * `own_filter`: the app has given the subscription another filter than that of its `types`. What
- * such a filter drops is not missed. `filter_denied`: the sweeper may not read the filter.
- */
 const isHeldByFilter = ({ hold }: Check): boolean =>
   hold === "own_filter" || hold === "filter_denied";
 
@@ -187,8 +190,7 @@ async function recheckFilter(
   const isDue = now - (check.filter_read_at ?? 0) >= FILTER_REREAD_MILLISECONDS;
   if (!isHeldByFilter(check) || !isDue) return check;
   const hold = await readFilterHold(subscriber, run);
-  if (hold === undefined && check.hold === "own_filter")
-    return rule.noteOwnFilterRemoved(check, now);
+  if (hold === undefined && check.hold === "own_filter") return noteOwnFilterRemoved(check, now);
   return { ...check, hold, filter_read_at: now };
 }
 
@@ -197,7 +199,7 @@ async function recheckFilter(
  * far behind goes last. A check that this run has no time to finish gets the hold `behind`.
  */
 async function checkEvents(turns: readonly Turn[], run: Run): Promise<void> {
-  const to = run.startedAt - rule.MISSED_AFTER_MILLISECONDS;
+  const to = run.startedAt - MISSED_AFTER_MILLISECONDS;
   let openTurns = turns;
   while (openTurns.length > 0 && hasTime(run)) {
     const from = Math.max(...openTurns.map(({ check }) => check.checked_to));
@@ -212,7 +214,7 @@ async function checkEvents(turns: readonly Turn[], run: Run): Promise<void> {
 }
 
 interface Page {
-  readonly events: readonly rule.CheckedEvent[];
+  readonly events: readonly CheckedEvent[];
   /** Where the next page begins, in epoch milliseconds. After the last page, it is past the range. */
   readonly next: number;
 }
@@ -220,19 +222,16 @@ interface Page {
 async function readPage(from: number, to: number, keysPerShard: number, run: Run): Promise<Page> {
   const range = { from: isoTime(from), to: isoTime(to) };
   const { ids, next } = await readTimeline(range, keysPerShard, run);
-  const rows = await findRows(toInboxClient(run), ids, { columns: COLUMNS, isConsistent: false });
-  const events = sortInRecordedOrder(rows.values()).flatMap(({ row }) => rule.toCheckedEvent(row));
+  const rows = await findRows(run, ids, { columns: COLUMNS, isConsistent: false });
+  const events = sortInRecordedOrder(rows.values()).flatMap(({ row }) => toCheckedEvent(row));
   return { events, next: next ? Date.parse(next) : to + 1 };
 }
 
 async function checkPage({ events, next }: Page, turn: Turn, run: Run): Promise<Check> {
   const { subscriber, check: before } = turn;
-  const needed = events.filter(({ eventType }) => rule.needsReceipts(before, eventType));
-  // The claims and receipts that the subscriber's inbox has for these events.
+  const needed = events.filter(({ eventType }) => needsReceipts(before, eventType));
   const attempted = await readAttempted(needed, subscriber, run, { isConsistent: false });
-  const { check, unhandled } = rule.judgeEvents(before, events, attempted);
-  // Undefined if each event now has a receipt or an undelivered row. Otherwise where the check
-  // stops, and why.
+  const { check, unhandled } = judgeEvents(before, events, attempted);
   const stop = await reportMissed(unhandled, check, subscriber, run);
   return { ...check, checked_to: next, hold: undefined, ...stop };
 }

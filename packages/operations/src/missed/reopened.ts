@@ -15,9 +15,10 @@ import {
 import type { OpsTable } from "@todoke/core/ops/table";
 import { toInboxClient } from "../base/items.ts";
 import { isImported } from "../dead-letters/unread.ts";
+import { findWaitReason } from "./left-queue.ts";
 import { countOpenMissed, hasTime, type Run, storeMissed } from "./report.ts";
-import { findWaitReason, isRowOfRerun } from "./rule.ts";
 import { ATTEMPTED_COLUMNS, queryUndeliveredRows, toAttempted } from "./subscriber.ts";
+import { isRowOfRerun } from "./undelivered-rows.ts";
 
 const BATCHES_PER_PAGE = 25;
 
@@ -48,7 +49,6 @@ export async function checkReopened(
   for (let page = oldest; page[0] !== undefined; ) {
     // One at a time, so that the rows keep the order of a FIFO group.
     for (const batch of page) {
-      // With a wait reason, the batch's messages may still be in the queue.
       if (!hasTime(run) || findWaitReason(check, { sentAt: batch.at })) return;
       if (!(await reportBatch(batch, check, run))) return;
       await deleteReopened(batch, run);

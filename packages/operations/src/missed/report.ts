@@ -12,13 +12,14 @@ import type { OperationsContext } from "../base/context.ts";
 import { isImported } from "../dead-letters/unread.ts";
 import { ENVELOPE_COLUMNS, toEnvelope } from "../events/envelope.ts";
 import { readRows } from "../events/events.ts";
-import { findWaitReason, type Guess, type Unhandled, wasHandled } from "./rule.ts";
+import { findWaitReason } from "./left-queue.ts";
 import {
   type CheckedSubscriber,
   queryUndeliveredRows,
   readAttempted,
   readFilterHold,
 } from "./subscriber.ts";
+import { type Guess, type Unhandled, wasHandled } from "./wanted.ts";
 
 /** One invocation of the sweeper function. */
 export interface Run extends OperationsContext {
@@ -38,10 +39,7 @@ export const hasTime = ({ timeLeft }: Run): boolean => timeLeft() > 8_000;
  */
 export const STEP = { maxEntries: 10 };
 
-/**
- * The error text of a row. A `Guess` says why the check only guesses that the subscriber wanted the
- * notification.
- */
+/** The error text of a row. */
 const DETAILS: Record<Guess | "rerun_missed" | "rerun_expired", string> = {
   handler_late: "The handler came after the first events of its type",
   handler_back: "The handler was off for a while, and is back",
@@ -75,8 +73,6 @@ export async function reportMissed(
     const missed = waiting ? unaccounted.slice(0, unaccounted.indexOf(waiting)) : unaccounted;
     if (missed.length > 0) {
       if (room === undefined) {
-        // If the app has put a filter of its own on the subscription, what that drops is not
-        // missed.
         const hold = await readFilterHold(subscriber, run);
         if (hold) return stop(hold);
         // A failed message may still wait in the undelivered queue, and have no row yet.

@@ -2,9 +2,8 @@
 // undelivered row as soon as the subscriber's queue has the message. If that message is lost too,
 // the sweeper reopens the row here.
 //
-// `check` is the stored progress for one subscriber. The rows that were closed until `resent_to`
-// have been checked. A "round" checks those that were closed from then until `to`. It can take
-// several runs, and meanwhile `resend` holds its `to` and its cursor.
+// A "round" checks the rows that were closed from `resent_to` until `to`. It can take several runs,
+// and meanwhile `resend` holds its `to` and its cursor.
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { queryRows } from "@todoke/core/dead-letters/queries";
@@ -13,9 +12,10 @@ import { reopenRows } from "@todoke/core/dead-letters/store";
 import type { MissedCheck as Check } from "@todoke/core/ops/missed-checks";
 import { wasSentAgain } from "../dead-letters/receipts.ts";
 import { isImported } from "../dead-letters/unread.ts";
+import { findWaitReason } from "./left-queue.ts";
 import { hasTime, type Run, STEP } from "./report.ts";
-import { findWaitReason, isMissedAgain } from "./rule.ts";
 import { type CheckedSubscriber, queryUndeliveredRows, readAttempted } from "./subscriber.ts";
+import { isMissedAgain } from "./undelivered-rows.ts";
 
 const ROWS_PER_PAGE = 100;
 /** A job notes its time before it sends, and closes the rows in the same invocation. */
@@ -77,7 +77,6 @@ async function reopenMissed(
   });
   const attempted = await readAttempted(events, subscriber, run);
   const missed = events.map(async (event) => {
-    // The event's item in the subscriber's inbox. With `doneAt`, it is a receipt.
     const item = attempted.get(event);
     const eventRows =
       item?.doneAt === undefined ? await queryUndeliveredRows(event, subscriber, run) : [];

@@ -1,7 +1,9 @@
 import type { MissedCheck } from "@todoke/core/ops/missed-checks";
 import { buildQueueFacts } from "@todoke/testing/facts";
 import { expect, test } from "vitest";
-import { createMissedCheck, judgeEvents, lookAtQueue, trackHandlers } from "./rule.ts";
+import { lookAtQueue } from "./left-queue.ts";
+import { createMissedCheck } from "./rule.ts";
+import { judgeEvents, trackHandlers } from "./wanted.ts";
 
 const MINUTE = 60_000;
 const DAY = 24 * 60;

@@ -12,7 +12,8 @@ import { isFilterDenial } from "../base/filters.ts";
 import { toInboxClient } from "../base/items.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type { QueueFacts, SubscriptionFacts } from "../retrying/queue-facts.ts";
-import { type Attempted, isUndeliveredRow, type Wanted } from "./rule.ts";
+import { isUndeliveredRow } from "./undelivered-rows.ts";
+import type { Attempted, Wanted } from "./wanted.ts";
 
 export interface CheckedSubscriber extends Wanted {
   /** As given to `subscribe`. */
@@ -29,9 +30,6 @@ export const findSubscriberQueue = (
 ) => queues.find((queue) => queueArn && queue.subscriber?.queueArn === queueArn);
 
 /**
- * `queue.report` is what the subscriber's function has stored about itself: its handlers, the names
- * under which it has written receipts, and in `created` the current ones.
- *
  * @returns the subscriber, or why it cannot be checked:
  * - `external`: this component's `subscribe` has not made it.
  * - `not_run`: its function has not reported its handlers and all its names.

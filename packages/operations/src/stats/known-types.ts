@@ -1,17 +1,17 @@
 // When each type was last recorded. The hourly counters say that, but reading 90 days of them for each
 // request would take too long. So the sweeper sums them up in one row, and a request reads only that
 // row and the hours after it.
+
 import { inBatches } from "@todoke/core/base/batches";
+import { DAY_MILLISECONDS, HOUR_MILLISECONDS } from "@todoke/core/base/durations";
 import { utf8Bytes } from "@todoke/core/base/text";
 import type { KnownTypesColumns, LastOfType } from "@todoke/core/ops/columns";
 import { readTypeSummary, saveTypeSummary } from "@todoke/core/ops/event-types";
-import { STEPS } from "@todoke/core/telemetry/counters";
 import type { OperationsContext } from "../base/context.ts";
 import { readCounterRows, toCounterPeriod } from "./counter-rows.ts";
 
-const HOUR_MILLISECONDS = STEPS.hour.milliseconds;
 /** A type that comes once a month stays listed, and one that the app has removed does not stay forever. */
-const LOOK_BACK_MILLISECONDS = 90 * 24 * HOUR_MILLISECONDS;
+const LOOK_BACK_MILLISECONDS = 90 * DAY_MILLISECONDS;
 /** An hour is summed up only once, so this waits an hour after its end for counts that are saved late. */
 const SETTLED_MILLISECONDS = 2 * HOUR_MILLISECONDS;
 /** A row may have 400 KB. This is room for about 4,000 types with names of 30 bytes. */
@@ -31,7 +31,6 @@ export function pickLatestPerType(lasts: readonly LastOfType[], now: number): La
 }
 
 /**
- * Counters of versions up to 0.3 have no exact time, only the start of their period (`is_rough`).
  * An exact time wins over a rough one. A later rough time can be that of an old event, which the
  * sweeper has sent after an outage.
  */

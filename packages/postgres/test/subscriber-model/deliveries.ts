@@ -127,7 +127,7 @@ export async function deliverAll(world: SqlWorld, pool: pg.Pool, run: Run): Prom
 }
 
 async function expectNoRerun({ aws, time, features }: System, some: readonly Notification[]) {
-  const inbox = { dynamodb: aws.host.dynamodb, tableName: "Inbox" };
+  const inbox = { ...aws.host, tableName: "Inbox" };
   const rerun = { jobId: "job", handledBy: time.now, at: time.now };
   const options = { abortSignal: AbortSignal.timeout(30_000) };
   const answers = await Promise.all(

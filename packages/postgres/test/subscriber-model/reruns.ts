@@ -54,7 +54,8 @@ export async function playReruns(
     const dynamodb = injectFaults({ calls: fault ? { 0: fault } : {} }).through(aws.host.dynamodb);
     const rerun = { ...rerunOf(job), at: timeOf(at) };
     const options = { abortSignal: AbortSignal.timeout(30_000) };
-    return reopenReceipt({ dynamodb, tableName: "Inbox" }, key, rerun, options).catch(errorText);
+    const inbox = { ...aws.host, dynamodb, tableName: "Inbox" };
+    return reopenReceipt(inbox, key, rerun, options).catch(errorText);
   }
 
   function compareAnswer(answer: string, reopening: Reopening, at: number): void {

@@ -1,4 +1,4 @@
-import { log } from "@todoke/functions/log";
+import { log } from "@todoke/lambda/log";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type Log, NOT_RUN, runTasks, type Task } from "./run-tasks.ts";
 

@@ -1,5 +1,6 @@
 import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
+import { runWithTimeout } from "@todoke/core/base/timeout";
 import type { TaskResult } from "./failed-tasks.ts";
 
 /** Writes one line to the function's log. */
@@ -60,20 +61,19 @@ async function runTask(task: Task, timeLeft: TimeLeft, log: Log): Promise<TaskRe
     return { kind: "failed", error };
   }
   const milliseconds = Math.min(timeLeft(), limitSeconds * 1_000);
-  const timeout = Promise.withResolvers<never>();
   const text = `The task did not end within ${Math.round(milliseconds / 1_000)} s`;
-  const timer = setTimeout(
-    () => timeout.reject(new DOMException(text, "TimeoutError")),
-    milliseconds,
-  );
   try {
-    const returned = await Promise.race([task.run(), timeout.promise]);
+    const returned = await runWithTimeout(
+      milliseconds,
+      () => task.run(),
+      () => {
+        throw new DOMException(text, "TimeoutError");
+      },
+    );
     if (typeof returned !== "string") return { kind: returned === NOT_RUN ? "not-run" : "done" };
     const failure = fail(returned);
     return task.hasOwnCause ? { kind: "done" } : failure;
   } catch (error) {
     return fail(errorText(error));
-  } finally {
-    clearTimeout(timer);
   }
 }

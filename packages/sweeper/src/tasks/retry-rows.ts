@@ -1,4 +1,5 @@
 // The sweeper's task "retry rows": deletes the expired rows of events that are no longer retrying.
+import { MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { OpsKind } from "@todoke/core/ops/kinds";
@@ -22,14 +23,13 @@ import pMap from "p-map";
 // follows. The rows would stay until their TTL, and the list and the overview would read them again
 // and again.
 
-const MINUTE = 60_000;
 /** Between the end of one pass through all rows and the start of the next. */
-const PAUSE_MILLISECONDS = 15 * MINUTE;
+const PAUSE_MILLISECONDS = 15 * MINUTE_MILLISECONDS;
 /**
  * Longer than the delay of SQS's counts, and longer than an undelivered notification waits for its
  * import.
  */
-const GRACE_MILLISECONDS = 20 * MINUTE;
+const GRACE_MILLISECONDS = 20 * MINUTE_MILLISECONDS;
 /** Of one partition, in one run. */
 const ROWS_PER_STEP = 500;
 /** The end of the sweeper's time is not used. */

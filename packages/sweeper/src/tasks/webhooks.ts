@@ -10,6 +10,11 @@
 // The latest minutes are read more than once. So an entry keeps their counts in `minutes`, and adds
 // only what is new.
 
+import {
+  DAY_MILLISECONDS,
+  HOUR_MILLISECONDS,
+  MINUTE_MILLISECONDS,
+} from "@todoke/core/base/durations";
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import type { WebhookRefusals, WebhooksColumns } from "@todoke/core/ops/columns";
@@ -38,15 +43,14 @@ export interface WebhookCounts {
   requests(from: number, to: number): Promise<readonly RequestPoint[]>;
 }
 
-const MINUTE = 60_000;
 /** A minute's sum can still grow for this long, so it is read again. */
-const LATE_MILLISECONDS = 15 * MINUTE;
+const LATE_MILLISECONDS = 15 * MINUTE_MILLISECONDS;
 /** One response of CloudWatch has 1,440 points at most. */
-const LONGEST_MILLISECONDS = 1_438 * MINUTE;
+const LONGEST_MILLISECONDS = 1_438 * MINUTE_MILLISECONDS;
 /** The two metrics do not arrive together. After this time, a refusal is shown without its name. */
-const NAME_MILLISECONDS = 5 * MINUTE;
+const NAME_MILLISECONDS = 5 * MINUTE_MILLISECONDS;
 /** Without refusals, the row is written this often. */
-const IDLE_MILLISECONDS = 60 * MINUTE;
+const IDLE_MILLISECONDS = HOUR_MILLISECONDS;
 const TIMEOUT_MILLISECONDS = 2_000;
 
 /**
@@ -88,7 +92,7 @@ export async function readRefusals(
     findFirstGrowingMinute(Math.min(read_at, now)),
     floorToMinute(now - LONGEST_MILLISECONDS),
   );
-  const to = floorToMinute(now) + MINUTE;
+  const to = floorToMinute(now) + MINUTE_MILLISECONDS;
 
   const [totals] = await Promise.allSettled([counts.refused(from, to)]);
   if (totals.status === "rejected")
@@ -101,7 +105,7 @@ export async function readRefusals(
     requests.status === "fulfilled" ? withRequests(agedRefusals, requests.value) : agedRefusals;
   const updated = withUnnamed(named, totals.value, now);
   // If the query for the names has failed, `read_at` stays, so that the next run reads these
-  // minutes again. `minutes` keeps the counts of those that will be read again.
+  // minutes again.
   const hasNames = requests.status === "fulfilled";
   return {
     read_at: hasNames ? now : read_at,
@@ -115,7 +119,7 @@ export async function readRefusals(
   };
 }
 
-const floorToMinute = (time: number): number => time - (time % MINUTE);
+const floorToMinute = (time: number): number => time - (time % MINUTE_MILLISECONDS);
 
 /** The start of the earliest minute whose sum can still grow. */
 const findFirstGrowingMinute = (readAt: number): number =>
@@ -127,9 +131,8 @@ const sumCounts = (points: readonly Point[]): number =>
 type Refusals = readonly WebhookRefusals[];
 
 /**
- * Updates the refusals for one more sweep. An alert needs two sweeps that see the problem, so a
- * refusal stays open while `sweeps_left` is above 0. A refusal that is over is kept for a day, to
- * see whether it comes back.
+ * Updates the refusals for one more sweep. A refusal that is over is kept for a day, to see whether
+ * it comes back.
  */
 const ageRefusals = (refusals: Refusals, readAt: number): Refusals =>
   refusals
@@ -138,14 +141,9 @@ const ageRefusals = (refusals: Refusals, readAt: number): Refusals =>
       is_over: !isRefusalOpen(refusal, refusals, readAt),
       sweeps_left: Math.max(0, refusal.sweeps_left - 1),
     }))
-    .filter(({ is_over, last_at }) => !is_over || readAt - last_at < 24 * 60 * MINUTE);
+    .filter(({ is_over, last_at }) => !is_over || readAt - last_at < DAY_MILLISECONDS);
 
-/**
- * Adds the refused requests, and notes how each webhook's accepted requests relate to them:
- * - `accepted_at` is the time of its last accepted request, or 0 if there is none. `since_accepted`
- *   counts the refusals since.
- * - `is_mixed` means that it has accepted a request between two refusals.
- */
+/** Adds the refused requests, and notes how each webhook's accepted requests relate to them. */
 function withRequests(before: Refusals, requests: readonly RequestPoint[]): Refusals {
   const accepted = requests.filter(({ result }) => result === WEBHOOK_ACCEPTED);
   return requests
@@ -206,7 +204,6 @@ function withPoint(
     count: old.count + added,
     since_accepted: old.since_accepted + (at > old.accepted_at ? added : 0),
     since: Math.min(old.since, at),
-    // The problem had ended and is back. Counting starts again, and `returns` says how often.
     ...(old.is_over && { count: added, since: at, is_mixed: false, returns: old.returns + 1 }),
     is_over: false,
     sweeps_left: limits.sweepsPerAlert,

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { DynamoDBClient, PutItemCommand } from "@aws-sdk/client-dynamodb";
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 import { handler } from "./consumer.ts";
 import { firstRecord } from "./first-record.ts";
 

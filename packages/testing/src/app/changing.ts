@@ -6,8 +6,8 @@ import { app } from "./app.ts";
 
 const START = `
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createConsumer } from "@todoke/lambda/create-consumer";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 import * as z from "zod";
 const schema = z.object({ id: z.string() });
 const eventId = ({ id }) => id;
@@ -39,9 +39,9 @@ const rewriteImports = (code: string): string =>
   code
     .replace(
       '{ createConsumer } from "todoke"',
-      '{ createConsumer } from "@todoke/functions/create-consumer"',
+      '{ createConsumer } from "@todoke/lambda/create-consumer"',
     )
-    .replace('"todoke/subscriber"', '"@todoke/functions/create-subscriber"')
+    .replace('"todoke/subscriber"', '"@todoke/lambda/create-subscriber"')
     .replace('"todoke"', '"@todoke/core/definition/event"');
 
 /** `counts(NAME)` is a handler that adds one to `times` in the row `NAME EVENT_ID` of Orders. */

@@ -1,6 +1,6 @@
 // The subscribers of `choosyApp` in app.ts. Each handles only some event types.
 import type { NotificationHandler } from "@todoke/core/subscriber/subscriber";
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 
 const handle: NotificationHandler = async ({ eventId }) => {
   if (eventId.startsWith("bounces")) throw new Error("The mailbox of hanako is full");

@@ -1,5 +1,5 @@
 // The consumer of the tests' own app, `app` in app.ts.
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { events, typeOf } from "../domain.ts";
 
 export const handler = createConsumer({ events, typeOf });

@@ -1,6 +1,6 @@
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createConsumer } from "@todoke/lambda/create-consumer";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 import * as z from "zod";
 
 // Handlers with and without a bug, for tests that deploy one after the other.

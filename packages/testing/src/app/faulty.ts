@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { defineEvent } from "@todoke/core/definition/event";
-import { createConsumer } from "@todoke/functions/create-consumer";
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createConsumer } from "@todoke/lambda/create-consumer";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 import * as z from "zod";
 
 // A consumer and a subscriber that fail as a test asks, through `useFaultyApp`. Each function reads

@@ -1,4 +1,4 @@
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 
 /**
  * A subscriber for tests, which fails on event ids that begin with "bounces". Its `name` differs

@@ -1,8 +1,8 @@
 import { appendFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { defineEvent, GiveUp, type OnError } from "@todoke/core";
-import { createConsumer } from "@todoke/functions/create-consumer";
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createConsumer } from "@todoke/lambda/create-consumer";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 import * as z from "zod";
 
 // A consumer and a subscriber for tests of `GiveUp` and `onError`. An event's id says which

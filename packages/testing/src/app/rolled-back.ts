@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import type { NotificationHandler } from "@todoke/core/subscriber/subscriber";
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 
 const count: NotificationHandler = async ({ eventId }, { once }) => {
   const Key = { order_id: `audit ${eventId}` };

@@ -1,5 +1,5 @@
 import { defineEvent, mergeable } from "@todoke/core";
-import { createConsumer } from "@todoke/functions/create-consumer";
+import { createConsumer } from "@todoke/lambda/create-consumer";
 import { Entity } from "electrodb";
 import * as z from "zod";
 

@@ -29,7 +29,7 @@ async function bundleLibraries(folder: string): Promise<void> {
   await build({
     entryPoints: [join(folder, "*.js")],
     // An alias is resolved from the working folder. The root has older versions of the SDK.
-    absWorkingDir: join(root, "packages/functions"),
+    absWorkingDir: join(root, "packages/lambda"),
     alias: Object.fromEntries(libraries.map((library) => [library, library])),
     outdir: folder,
     outExtension: { ".js": ".mjs" },

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { defineEvent, NotYet } from "@todoke/core";
 import { limits } from "@todoke/core/base/limits";
-import { createConsumer } from "@todoke/functions/create-consumer";
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createConsumer } from "@todoke/lambda/create-consumer";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 import { Entity } from "electrodb";
 import * as z from "zod";
 

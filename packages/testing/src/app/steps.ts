@@ -1,6 +1,6 @@
 import { defineEvent } from "@todoke/core";
-import { createConsumer } from "@todoke/functions/create-consumer";
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createConsumer } from "@todoke/lambda/create-consumer";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 import * as z from "zod";
 
 // An app whose subscriber answers each event with the next one, until the number `last`.

@@ -1,6 +1,6 @@
 import { defineEvent, NotYet } from "@todoke/core";
-import { createConsumer } from "@todoke/functions/create-consumer";
-import { createSubscriber } from "@todoke/functions/create-subscriber";
+import { createConsumer } from "@todoke/lambda/create-consumer";
+import { createSubscriber } from "@todoke/lambda/create-subscriber";
 import { Entity } from "electrodb";
 import * as z from "zod";
 

@@ -1,5 +1,6 @@
 import { limits } from "@todoke/core/base/limits";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { needsRecord } from "@todoke/core/telemetry/probe";
 import type { Clients } from "./clients.ts";
 import {
@@ -42,7 +43,6 @@ import { checkTable } from "./tables.ts";
 
 /**
  * Runs all checks of `todoke check` for one component. They are listed along the path of an event.
- * A probe is a test invocation of a function, and `answers` has what the functions have responded.
  */
 export async function checkComponent(
   component: DeployedComponent,
@@ -92,7 +92,7 @@ async function checkConsumer(component: DeployedComponent, clients: Clients) {
   const queueReader = queue.then((queueInfo) => readQueueReader(queueInfo, lambda));
   const probe = async () => {
     // An app's wrapper around the handler may reject an empty batch. The probe then needs a record.
-    const withRecord = await needsRecord(dynamodb, ops);
+    const withRecord = await needsRecord(toOpsTable(dynamodb, ops));
     return probeReader(consumer, await queueReader.catch(() => undefined), { withRecord }, clients);
   };
   const probed = probe();

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { asObject } from "@todoke/core/base/object";
-import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
+import { COMPONENT_TYPE } from "@todoke/lambda/linked-queue";
 import { withLinkVariables } from "@todoke/local/base/links";
 import { readEnvironment, type Variables } from "@todoke/local/base/state";
 import { UsageError } from "@todoke/local/base/usage-error";
@@ -58,7 +58,6 @@ export function findStage(stage: string, stateDirectory: string): Stage {
   return { variables, components: components.toSorted((a, b) => a.name.localeCompare(b.name)) };
 }
 
-/** The components whose links are among these variables. */
 export const findLinkedComponents = (variables: Variables): DeployedComponent[] =>
   Object.entries(variables).flatMap(([variable, value]): DeployedComponent | [] => {
     if (!variable.startsWith("SST_RESOURCE_") || !value.includes(COMPONENT_TYPE)) return [];

@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { asObject } from "@todoke/core/base/object";
 import type { Table } from "@todoke/core/dynamodb/tables";
 import { parseDeliveryOptions } from "@todoke/core/subscriber/delivery";
-import { OWN_LINKS, toInboxLinkName } from "@todoke/functions/variables";
+import { OWN_LINKS, toInboxLinkName } from "@todoke/lambda/variables";
 import {
   type App,
   type AppFunction,
@@ -114,8 +114,6 @@ async function readComponent(
   for (const [name, subscriber] of component.subscribers) {
     // A name that is used twice has a warning already.
     if (earlier.some((other) => other.subscribers.has(name))) continue;
-    // `given` has the options that the app passed to `subscribe`. If they are invalid, `delivery`
-    // is the error message.
     const delivery = parseDeliveryOptions(subscriber.given);
     subscribers[name] =
       typeof delivery === "string"
@@ -130,7 +128,7 @@ async function readComponent(
             ...delivery,
           };
   }
-  // The empty list says that the sweeper has none of the app's tables.
+  // The sweeper has none of the app's tables.
   const sweeper = await readSettings(component.sweeper.resource, [], OWN_LINKS.sweeper);
   const { copyFiles } = await resolveArgs(component.sweeper.resource, ["copyFiles"], declarations);
   await checkSettings(component, declarations);

@@ -1,11 +1,8 @@
 // The values of SST's components on this machine: what is known from their arguments, and what the
 // local system provides instead. `describeComponent`, at the end, is the entry.
-//
-// A value that is not known yet is an `Unknown`. Its `template` says how the local system fills it
-// in after its start. If that is not possible, a function gets its `placeholder`.
 
 import { asObject } from "@todoke/core/base/object";
-import { OWN_LINKS } from "@todoke/functions/variables";
+import { OWN_LINKS } from "@todoke/lambda/variables";
 import type { Source } from "@todoke/local/base/late-values";
 import { isPlain } from "../args/function-args.ts";
 import type { Args, Declarations, LinkDefinition, Resource } from "./declarations.ts";
@@ -14,7 +11,6 @@ import { Unknown } from "./outputs.ts";
 import { secretVariable } from "./secrets.ts";
 import { createStandIn } from "./stand-ins.ts";
 
-/** The names of Todoke's own links. */
 export const ownLinks: ReadonlySet<string> = new Set([
   ...OWN_LINKS.consumer,
   ...OWN_LINKS.subscriber,

@@ -1,5 +1,5 @@
 // From the declaration of one function to its code and settings in the local system.
-import { OWN_LINKS } from "@todoke/functions/variables";
+import { OWN_LINKS } from "@todoke/lambda/variables";
 import type { AppFunction } from "@todoke/local/base/app";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { findHandlerFault } from "../args/handler.ts";
@@ -13,10 +13,7 @@ import { Undeployable } from "./undeployable.ts";
 
 const isTable = ({ type }: Resource): boolean => type === "sst.aws.Dynamo";
 
-/**
- * The tables that the app declares with their keys. A table from `get` has no `args`, and one with
- * `isOwn` is Todoke's.
- */
+/** The tables that the app declares with their keys. A table from `get` has no `args`. */
 export const listDeclaredTables = ({ resources }: Declarations): Resource[] =>
   [...resources.values()].filter(
     (resource) => isTable(resource) && resource.args && !resource.isOwn,
@@ -33,11 +30,9 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
     throw new UsageError(declarations.located(`${name}: ${fault}`, at));
   };
 
-  /**
-   * `needed`: the tables without which the system does not start. `reached`: every table that a
-   * function links, or names in a variable.
-   */
+  /** The tables without which the system does not start. */
   const needed = new Set<Resource>();
+  /** Every table that a function links, or names in a variable. */
   const reached = new Set<Resource>();
 
   /** @returns the function's code, or an error message */
@@ -49,7 +44,6 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
     });
     if (ignored.length > 0) warn(`the local system does not apply ${ignored.join(", ")}`);
     const code = findFunctionCode(root, await resolveArgs(resource, CODE_ARGS, declarations), warn);
-    // `givenArgs` are the arguments before any `$transform`, and `args` those after it.
     const { handler } = resource.givenArgs ?? {};
     if (typeof code !== "string" || handler === resource.args?.handler) return code;
     // A transform has changed the handler, and the new one was not found. It may be that of a
@@ -81,7 +75,6 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
     { resource, given: options }: OwnFunction,
     kind: "consumer" | "subscriber",
   ): Promise<AppFunction> {
-    // No resource that the app links may have one of these names.
     const ownLinks: readonly string[] = OWN_LINKS[kind];
     const list: unknown[] = Array.isArray(options.tables) ? options.tables : [];
     const tables = list.map((instance, index) => {

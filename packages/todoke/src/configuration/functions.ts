@@ -2,7 +2,7 @@
 // runtime.
 
 import { asObject } from "@todoke/core/base/object";
-import { LINK_PREFIX } from "@todoke/functions/variables";
+import { LINK_PREFIX } from "@todoke/lambda/variables";
 import { chainTransforms, isPlain } from "../args/function-args.ts";
 import { formatHiddenLinkWarning } from "../args/mistakes.ts";
 import { chooseUsableRuntime } from "../args/settings.ts";
@@ -70,7 +70,6 @@ export interface FunctionSettings extends Environment {
  *
  * @param tables the resources in the function's argument `tables`
  * @param ownLinks the names of the links that Todoke itself uses in this function
- * @returns the settings. `late` lists the values in the variables that are unknown without AWS.
  */
 export async function resolveFunctionSettings(
   resource: Resource,
@@ -108,7 +107,7 @@ export async function resolveFunctionSettings(
     warn("NODE_OPTIONS may load a file of a layer, and is not set here");
     delete environment.NODE_OPTIONS;
   }
-  // For a function that Todoke creates (`isOwn`), a Node version that is too old is raised.
+  // For a function that Todoke creates, a Node version that is too old is raised.
   const isCorrected = resource.isOwn && typeof lambda.runtime === "string";
   const runtime = isCorrected ? chooseUsableRuntime(String(lambda.runtime)) : lambda.runtime;
   return {

@@ -5,7 +5,7 @@
 // `LateValue`, so that the local system can fill it in or report it.
 
 import { asObject } from "@todoke/core/base/object";
-import { LINK_PREFIX } from "@todoke/functions/variables";
+import { LINK_PREFIX } from "@todoke/lambda/variables";
 import type { LateValue } from "@todoke/local/base/late-values";
 import { isPlain } from "../args/function-args.ts";
 import { createPlaceholders } from "./components.ts";
@@ -58,8 +58,6 @@ function replaceUnknowns(
   // The app has passed a whole resource where a value belongs.
   if (isStandIn(value)) return replaceUnknowns(new Unknown(), path, onLateValue);
   if (!(value instanceof Unknown)) return value;
-  // `template` has the parts from which the local system can make the value later, if it can.
-  // `isReported`: the user has already got a warning about the value.
   const { template, placeholder, isReported, json } = value.facts;
   // The variable is the JSON of a link, and only some of its properties are unknown.
   if (json !== undefined && path.length === 0) {

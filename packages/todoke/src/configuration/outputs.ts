@@ -4,8 +4,9 @@
 // callbacks of `apply` never run, and they must not, because they may migrate a database or call
 // AWS. `resolve` turns outputs into plain data. Where only a deploy would know a value, the result
 // has an `Unknown`.
-import { setTimeout as wait } from "node:timers/promises";
+
 import { asObject } from "@todoke/core/base/object";
+import { runWithTimeout } from "@todoke/core/base/timeout";
 import type { Template } from "@todoke/local/base/late-values";
 import { isPlain, type WhenResolved } from "../args/function-args.ts";
 import { isStandIn, UNKNOWN_TEXT } from "./stand-ins.ts";
@@ -37,7 +38,6 @@ export function findUnknowns(value: unknown): Unknown[] {
   return Array.isArray(value) || isPlain(value) ? Object.values(value).flatMap(findUnknowns) : [];
 }
 
-/** The unknown value behind each guard. */
 const unknownByGuard = new WeakMap<object, Unknown>();
 
 /**
@@ -89,10 +89,7 @@ function joinTexts(parts: readonly unknown[]): string | Unknown {
   return new Unknown({ template: findDatabaseTemplate(templates[0]?.[0]) ?? joined });
 }
 
-/**
- * A stand-in that the app has put into a text leaves the invisible character `UNKNOWN_TEXT` there.
- * Such a text is unknown.
- */
+/** A text into which the app has put a stand-in is unknown. */
 function resolveText(text: string): string | Unknown {
   const knownPart = text
     .replaceAll(UNKNOWN_TEXT, "")
@@ -223,10 +220,11 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
   };
 }
 
-async function withTimeout(work: Promise<unknown>): Promise<unknown> {
-  const finished = new AbortController();
-  const timeout = wait(APPLY_MILLISECONDS, undefined, { signal: finished.signal }).then(() => {
-    throw new Error(`It has not finished in ${APPLY_MILLISECONDS / 1_000} seconds`);
-  });
-  return Promise.race([work, timeout]).finally(() => finished.abort());
-}
+const withTimeout = (work: Promise<unknown>): Promise<unknown> =>
+  runWithTimeout(
+    APPLY_MILLISECONDS,
+    () => work,
+    () => {
+      throw new Error(`It has not finished in ${APPLY_MILLISECONDS / 1_000} seconds`);
+    },
+  );

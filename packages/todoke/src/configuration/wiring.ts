@@ -2,7 +2,7 @@
 // fail.
 
 import { asObject } from "@todoke/core/base/object";
-import { LINK_PREFIX, toInboxLinkName } from "@todoke/functions/variables";
+import { LINK_PREFIX, toInboxLinkName } from "@todoke/lambda/variables";
 import type { AppFunction } from "@todoke/local/base/app";
 import {
   formatRepeatedNameFault,
@@ -37,7 +37,6 @@ function findFunctionName({ type, name, args }: Resource): string | undefined {
  */
 export function warnOfEqualNames(declarations: Declarations, root: string): void {
   const { resources, components, warn } = declarations;
-  // `isOwn` is true for the resources that Todoke has created.
   const appResources = [...resources.values()].filter(({ isOwn }) => !isOwn);
   /** For the build folder of each of Todoke's functions, the name of its component or subscriber. */
   const ownerByFolder = new Map<string, string>();
@@ -124,15 +123,14 @@ export async function warnOfCycle(
   { resources, outputs, warn }: Declarations,
 ): Promise<void> {
   for (const { type, name, args, at } of resources.values()) {
-    // The consumer's late values that contain this function's URL. A `template` lists the parts of
-    // such a value, and the part for this URL has the source `route.NAME`.
+    // The consumer's late values that contain this function's URL.
     const urlUses = late.filter(({ template = [] }) =>
       template.some((part) => asObject(part).source === `route.${name}`),
     );
     if (type !== "sst.aws.Function" || urlUses.length === 0) continue;
     const { link, url } = asObject(await outputs.resolve({ link: args?.link, url: args?.url }));
     // The URL of a function behind a router is that of the router. So the consumer waits for such a
-    // function only if it links it. The variable of a link starts with `LINK_PREFIX`.
+    // function only if it links it.
     const consumerWaits =
       !asObject(url).router || urlUses.some(({ variable }) => variable.startsWith(LINK_PREFIX));
     if (!consumerWaits || ![link].flat().includes(component.instance)) continue;

@@ -1,7 +1,7 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { Tables } from "@todoke/core/dynamodb/tables";
-import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
-import { LINK_PREFIX, toLinkVariables } from "@todoke/functions/variables";
+import { COMPONENT_TYPE } from "@todoke/lambda/linked-queue";
+import { LINK_PREFIX, toLinkVariables } from "@todoke/lambda/variables";
 import { clientConfig } from "@todoke/local/base/clients";
 import { describeLateValues, fillInLateValues } from "@todoke/local/base/late-values";
 import {
@@ -46,7 +46,6 @@ export async function prepareLocalVariables(
   const running = findLinkedComponents(systemVariables).map(({ name }) => name);
   const configuration = await runConfiguration(root, stage).finally(stopBundler);
   const { declarations } = configuration;
-  // `false`: the app's routes are not read.
   const url = findDatabaseUrl(database, await resolveApp(configuration, { names: running }, false));
 
   const tables = listDeclaredTables(declarations);
@@ -57,8 +56,7 @@ export async function prepareLocalVariables(
   );
 
   // The system already has the links of its components, and of each subscriber's inbox, so those
-  // are left out. `isOwn` means that Todoke has created the resource. Those without a parent are
-  // the inboxes.
+  // are left out. Todoke's own resources without a parent are the inboxes.
   const resources = [...declarations.resources.values()];
   const inboxes = resources
     .filter((resource) => resource.isOwn && !resource.hasParent)
@@ -77,9 +75,9 @@ export async function prepareLocalVariables(
   );
   const connected = url === undefined ? filled : withDatabaseUrl(url, filled);
 
-  // `late` has the late values that could not be filled in. Many of SST's components, such as a
-  // Cron, have no link on AWS, so their values need no warning. Nor does a function without a URL,
-  // such as a cron's: the command could only invoke it, and that call fails with its own message.
+  // Many of SST's components, such as a Cron, have no link on AWS, so their missing values need no
+  // warning. Nor does a function without a URL, such as a cron's: the command could only invoke it,
+  // and that call fails with its own message.
   const withoutWarning = links
     .filter(({ type, args }) =>
       type === "sst.aws.Function"

@@ -81,7 +81,8 @@ export async function markApplied(args: readonly string[]): Promise<void> {
   print(`Stage ${stage}, component ${component.name}, inbox ${component.inbox}`);
   const { dynamodb, destroy } = createClients(variables, component.topic.split(":")[3] ?? "");
   const at = isoTime(Date.now());
-  const inbox = { dynamodb, tableName: component.inbox, sleep, random: Math.random, at };
+  const tables = { ProcessedEvents: component.inbox };
+  const inbox = { dynamodb, tables, clock: Date.now, sleep, random: Math.random, at };
   try {
     const states = await lookUpIds(list.ids, {
       ...inbox,
@@ -118,7 +119,7 @@ function createAuditWrite({ ops }: DeployedComponent, reason: string) {
     clock: Date.now,
     random: Math.random,
   });
-  return putAuditEntry(ops, entry);
+  return putAuditEntry({ Ops: ops }, entry);
 }
 
 function getUserName(): string {
@@ -129,8 +130,6 @@ function getUserName(): string {
     return "unknown";
   }
 }
-
-// Output
 
 function printList({ ids, repeats }: IdList, name: string): void {
   // Many repeats can mean a wrong column, such as the customer's id.

@@ -92,8 +92,7 @@ export async function findLost(search: Search): Promise<LostEventReport> {
   const lost = missing.flatMap((event): LostEvent | [] => {
     const item = rows.get(event.event_id);
     const row = item && readRow(item);
-    // `wrote` lists the event's business rows in DynamoDB. An event that has any did not write to
-    // Postgres.
+    // An event that has business rows in DynamoDB did not write to Postgres.
     if (subscriber === undefined && row?.wrote.length) return [];
     const unsure = findUnsureReason(event, row, periods.get(event.event_type));
     return { ...event, unsure, notification: row?.notification };
@@ -142,7 +141,7 @@ function findUnsureReason(event: Recorded, row?: InboxRow, period?: Period): Los
 
 /** Reads receipts and not the timeline, because receipts outlive their inbox rows. */
 async function* scanRecordedEvents(search: Search): AsyncGenerator<readonly Recorded[]> {
-  for await (const items of scanItems({ dynamodb: search.dynamodb, tableName: search.inbox })) {
+  for await (const items of scanItems(search.dynamodb, search.inbox)) {
     const events = items.flatMap((item): Recorded | [] => {
       // A superseded event has a receipt, but has written nothing.
       if (!isReceiptKey(item.event_id?.S ?? "") || item.superseded?.BOOL) return [];
@@ -173,7 +172,7 @@ async function keepHandledEvents(
       const receipt = receipts.get(key);
       if (!receipt?.done_at || !isOfType(receipt, event.event_type)) return [];
       const recorded_at = isoTime(Number(receipt.done_at.N));
-      // `key` is set only for the second key, which has the type added.
+      // Only the second key, which has the type added, must be stored.
       return { ...event, subscriber: subscriber.name, recorded_at, ...(index > 0 && { key }) };
     }),
   );

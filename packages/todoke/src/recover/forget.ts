@@ -25,7 +25,7 @@ export async function forgetLostEvent(
   const { table, event_id, recorded_at } = event;
   const TransactItems =
     event.subscriber === undefined
-      ? forgetEvent(table, event_id, recorded_at)
+      ? forgetEvent({ ProcessedEvents: table }, event_id, recorded_at)
       : [forgetHandled(table, toInboxKey(event), Date.parse(recorded_at))];
   try {
     await dynamodb.send(new TransactWriteItemsCommand({ TransactItems }));

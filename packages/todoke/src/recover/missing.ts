@@ -57,7 +57,7 @@ export async function findMissing(
   }
   const copy = { dynamodb, tableName: restored, sleep, random: Math.random };
   const missing: Proof[] = [];
-  for await (const items of scanItems({ dynamodb, tableName: old })) {
+  for await (const items of scanItems(dynamodb, old)) {
     const proofs = items.flatMap((item) => asProof(item) ?? []);
     const keys = proofs.flatMap((proof) => proof.keys);
     const restoredItems = await findItems(

@@ -8,7 +8,7 @@ import {
   buildConsumerVariables,
   buildSweeperVariables,
   OWN_LINKS,
-} from "@todoke/functions/variables";
+} from "@todoke/lambda/variables";
 import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
 import { API_TIMEOUT_SECONDS } from "../args/settings.ts";
 import type { TodokeAlertsArgs, TodokeDashboardArgs } from "./args.ts";

@@ -1,7 +1,7 @@
 // Deploys a reader: a Lambda function that processes a queue, with its event source mapping. The
 // consumer and each subscriber are readers.
 import { limits } from "@todoke/core/base/limits";
-import { buildTableKeysVariable, LINK_PREFIX, type Variables } from "@todoke/functions/variables";
+import { buildTableKeysVariable, LINK_PREFIX, type Variables } from "@todoke/lambda/variables";
 import type { ReaderArgs } from "./args.ts";
 import { checkHandler, VisibleError } from "./checks.ts";
 import { createFunction, noteChosenArchitecture, transformFunction } from "./create-function.ts";
@@ -70,7 +70,6 @@ export function createReader(
     // settings of its own may need the modules that `appCode` leaves out.
     nodejs: { sourcemap: true, minify: true, ...(appArgs.nodejs === undefined && appCode.nodejs) },
     transform: appArgs.transform?.role ? undefined : appCode.transform,
-    // Under `sst dev`, the deployed function is only a stub, so it gets less memory.
     lastTransform: live ? { function: shrinkStub } : undefined,
     complete: (lambda) => limitTimeoutToVisibility(queue, name, lambda),
   });

@@ -3,7 +3,7 @@
 // puts beside the code. `Resource` reads both. The other links stay variables, because an app may
 // read a variable itself.
 // https://docs.aws.amazon.com/lambda/latest/dg/configuration-envvars.html
-import { LINK_PREFIX, toLinkVariables, type Variables } from "@todoke/functions/variables";
+import { LINK_PREFIX, toLinkVariables, type Variables } from "@todoke/lambda/variables";
 import { isPlain } from "../args/function-args.ts";
 import { VisibleError, warn } from "./checks.ts";
 import { warnOfSstMismatch } from "./insides.ts";

@@ -1,5 +1,6 @@
 import { parseArgs } from "node:util";
 import { createToken, type HashedToken, parseTokens } from "@todoke/api/access";
+import { DAY_MILLISECONDS } from "@todoke/core/base/durations";
 import { asObject } from "@todoke/core/base/object";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { Role, roles } from "@todoke/operations/contract";
@@ -80,7 +81,7 @@ export function manageTokens(args: readonly string[]): string | undefined {
   if (role === undefined) throw new UsageError(`--role takes one of ${roles.join(", ")}`);
   const days = Number(values["expires-in-days"] ?? Number.POSITIVE_INFINITY);
   if (!(days > 0)) throw new UsageError("--expires-in-days takes a number of days, above 0");
-  const expiresAt = Number.isFinite(days) ? Date.now() + days * 86_400_000 : undefined;
+  const expiresAt = Number.isFinite(days) ? Date.now() + days * DAY_MILLISECONDS : undefined;
   const { token, hashed } = createToken({ name, role, expiresAt });
   const reminder = storeTokens(stage, [...readTokens(stage), hashed]);
   return `Give this token to ${name}. It is not stored and cannot be shown again:\n\n  ${token}\n\n${reminder}`;

@@ -1,4 +1,4 @@
-// The webhook's own check is compared with the vendors' packages in packages/functions.
+// The webhook's own check is compared with the vendors' packages in packages/lambda.
 import {
   type EndpointOptions,
   type TokenEndpointOptions,
@@ -6,7 +6,7 @@ import {
 } from "@todoke/core/webhooks/endpoint";
 import type { WebhookProvider } from "@todoke/core/webhooks/providers";
 import { receiveWebhook } from "@todoke/core/webhooks/receive";
-import type { WebhookOptions, webhook } from "@todoke/functions/webhook";
+import type { WebhookOptions, webhook } from "@todoke/lambda/webhook";
 import { expect, expectTypeOf, test } from "vitest";
 import { type SignedRequestOptions, signedRequest } from "./signed-request.ts";
 

@@ -11,15 +11,12 @@ import {
 } from "@todoke/core/webhooks/endpoint";
 import type { ProviderName, TokenProviderName } from "@todoke/core/webhooks/providers";
 import { computeWebhookSignature } from "@todoke/core/webhooks/signature";
-import type { WebhookOptions } from "@todoke/functions/webhook";
+import type { WebhookOptions } from "@todoke/lambda/webhook";
 import { collectWarnings } from "./test-warnings.ts";
 
 type HeaderValues = Readonly<Record<string, string>>;
 
-/**
- * `Missing` is `undefined` if an option may be passed as undefined, and otherwise `never`. That
- * matters with `exactOptionalPropertyTypes`.
- */
+/** Core's base/in-call.ts explains `Missing`. */
 interface RequestOptions<Missing = undefined> {
   /** A text or bytes are sent as they are, anything else as JSON. */
   readonly body: unknown;

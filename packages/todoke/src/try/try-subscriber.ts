@@ -23,8 +23,8 @@ import {
   type createSubscriber,
   optionsOfHandlers,
   type SubscriberOptions,
-} from "@todoke/functions/create-subscriber";
-import { checkSubscriberOptions } from "@todoke/functions/options";
+} from "@todoke/lambda/create-subscriber";
+import { checkSubscriberOptions } from "@todoke/lambda/options";
 import type { AppClient } from "./app-clients.ts";
 import { INBOX, type Row, type TestInput, type TestTables, withTestTables } from "./test-tables.ts";
 import { collectWarnings } from "./test-warnings.ts";
@@ -98,8 +98,6 @@ export interface SubscriberTrial {
  */
 export async function trySubscriber<
   Events extends readonly EventType[],
-  // For `InCall` and `OrInCall`: a call may pass more than the types that apps derive from this
-  // signature.
   Use extends string = "call",
 >(
   subscriber:
@@ -203,7 +201,7 @@ async function createInbox({ dynamodb, tableKeys, prepareRecorder }: TestTables)
     random: Math.random,
   };
   // For rows in Postgres. Receipts there outlive this call, so a new component name keeps calls
-  // independent. `claimed`: the claim has already shown that DynamoDB does not know the event.
+  // independent.
   const sql = { ...inbox, component: `trySubscriber/${randomUUID()}`, claimed: true };
   return { ...inbox, recorder: await prepareRecorder(withSql(createRecorder(inbox), sql)) };
 }

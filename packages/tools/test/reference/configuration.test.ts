@@ -35,7 +35,7 @@ test("each section has exactly the fields and the arguments that the package has
 });
 
 test("the manual has exactly the reserved link names", () => {
-  const source = read("packages/functions/src/library/variables.ts");
+  const source = read("packages/lambda/src/variables.ts");
   const [lists = ""] = /^const RESOURCES = .*?^\} as const/ms.exec(source) ?? [];
   const [paragraph = ""] = /link names are reserved.*?\n\n/s.exec(page) ?? [];
   expect(all(lists, /"(\w+)"/g)).toContain("ProcessedEvents");

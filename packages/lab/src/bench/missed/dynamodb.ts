@@ -11,7 +11,7 @@ import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { localTableNames } from "@todoke/core/dynamodb/tables";
-import { withCachedMiddleware } from "@todoke/functions/cached-client";
+import { withCachedMiddleware } from "@todoke/lambda/cached-client";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import type { VirtualClock } from "../busy-row/clock.ts";
 

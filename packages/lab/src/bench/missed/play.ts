@@ -1,5 +1,6 @@
 // Runs the real check for missed notifications once a minute, on a virtual clock.
 
+import { MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { localTableNames } from "@todoke/core/dynamodb/tables";
@@ -12,7 +13,6 @@ import { NO_RETRIES } from "@todoke/operations/retrying/rows";
 import { createVirtualClock } from "../busy-row/clock.ts";
 import { createModelledDynamoDb, EVENT_TYPE, readCpuMilliseconds } from "./dynamodb.ts";
 
-const MINUTE = 60_000;
 /** The check leaves out events that are newer than this. */
 const MISSED_AFTER_MILLISECONDS = limits.missedAfterSeconds * 1_000;
 /**
@@ -31,7 +31,6 @@ export interface Traffic {
   readonly runs: number;
 }
 
-/** The figures of one run. */
 export interface Figures {
   readonly events: number;
   readonly calls: number;
@@ -48,7 +47,13 @@ export async function playMissedCheck(traffic: Traffic): Promise<Figures[]> {
   const clock = createVirtualClock();
   const start = clock.now();
   const { client, used, eventsBefore } = createModelledDynamoDb(traffic.eventsPerSecond, clock);
-  const host = { dynamodb: client, tables: localTableNames, clock: clock.now, sleep: clock.sleep };
+  const host = {
+    dynamodb: client,
+    tables: localTableNames,
+    clock: clock.now,
+    sleep: clock.sleep,
+    random: Math.random,
+  };
   /** The CPU time of this process, without that of the modelled DynamoDB. */
   const readCpuOfCheck = () => readCpuMilliseconds() - used().ownCpuMilliseconds;
 
@@ -75,7 +80,8 @@ export async function playMissedCheck(traffic: Traffic): Promise<Figures[]> {
       lambdaSeconds: milliseconds / 1_000,
       cpuSeconds: (cpuAfter - cpuBefore) / 1_000,
       behindMinutes:
-        Math.max(0, startedAt - MISSED_AFTER_MILLISECONDS - Math.min(...checkedTo)) / MINUTE,
+        Math.max(0, startedAt - MISSED_AFTER_MILLISECONDS - Math.min(...checkedTo)) /
+        MINUTE_MILLISECONDS,
     };
   }
 
@@ -85,7 +91,9 @@ export async function playMissedCheck(traffic: Traffic): Promise<Figures[]> {
     await runAt(start);
     for (let run = 1; run <= traffic.runs; run++)
       figures.push(
-        await runAt(start + MISSED_AFTER_MILLISECONDS + (traffic.behindMinutes + run) * MINUTE),
+        await runAt(
+          start + MISSED_AFTER_MILLISECONDS + (traffic.behindMinutes + run) * MINUTE_MILLISECONDS,
+        ),
       );
   }
   await clock.run(runAll());
@@ -124,7 +132,7 @@ function buildHealthyReading({ subscribers, eventsPerSecond }: Traffic, now: num
     facts: {
       topic: { subscriptions, inboxes: names.map(toInboxName) },
       queues,
-      sweeper: { runs: [{ started_at: isoTime(now - MINUTE) }] },
+      sweeper: { runs: [{ started_at: isoTime(now - MINUTE_MILLISECONDS) }] },
     },
   };
   // The check reads no other field.

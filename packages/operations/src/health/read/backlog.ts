@@ -9,7 +9,6 @@ import type { IndexEntry } from "@todoke/core/inbox/indexes";
 import { allShards } from "@todoke/core/inbox/row";
 import type { Cache } from "../../base/cache.ts";
 import type { OperationsContext } from "../../base/context.ts";
-import { toInboxClient } from "../../base/items.ts";
 import type * as c from "../../contract.ts";
 import { readKeys, readRows } from "../../events/events.ts";
 import type { Facts } from "../facts.ts";
@@ -38,8 +37,7 @@ export async function readBacklog(
   cache: Cache,
   context: OperationsContext,
 ): Promise<Pick<Facts, "backlog" | "backlogCountedAt">> {
-  // Undefined if there may be more keys, or the call has failed.
-  const fewUnsent = await readFewUnsent(toInboxClient(context), FEW_KEYS);
+  const fewUnsent = await readFewUnsent(context, FEW_KEYS);
   const countState = async (state: State): Promise<Counted> =>
     fewUnsent
       ? countKeys([{ keys: fewUnsent[state], rest: [] }], context.clock())
@@ -66,10 +64,11 @@ export async function readBacklog(
 
 type State = "pending" | "parked";
 
-/** The counts of one state. `firstIds` are the ids of the events that are due first. */
+/** The counts of one state. */
 interface Counted {
   readonly all: c.Count;
   readonly due: c.Count;
+  /** The ids of the events that are due first. */
   readonly firstIds: readonly string[];
   /** Epoch milliseconds. Only for counts that went through the cache. */
   readonly cachedAt?: number;

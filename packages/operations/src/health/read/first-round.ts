@@ -1,4 +1,5 @@
 // The first round of reads for the overview: the facts that it always needs, read in parallel.
+import { MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import { limits } from "@todoke/core/base/limits";
 import { sumCounts } from "@todoke/core/base/sum";
 import type { OverviewFlags } from "@todoke/core/ops/overview-flags";
@@ -8,7 +9,7 @@ import { findRollbackStreakStart } from "@todoke/core/telemetry/rollbacks";
 import { readDeploys } from "../../activity/deploys.ts";
 import { type Cache, noCache } from "../../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../../base/context.ts";
-import { withDeadline } from "../../base/deadline.ts";
+import { READ_TIMEOUT_MILLISECONDS, withDeadline, withReadDeadline } from "../../base/deadline.ts";
 import type * as c from "../../contract.ts";
 import {
   countDeadLetters,
@@ -17,16 +18,16 @@ import {
   readUrgentGroups,
 } from "../../dead-letters/groups.ts";
 import { countUnreadMessages, NONE_QUEUED } from "../../dead-letters/unread.ts";
+import { type IgnoredReading, readIgnored } from "../../ignored/read.ts";
+import { trackIgnored } from "../../ignored/rule.ts";
 import { buildLogUrl } from "../../lookup/event-detail.ts";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";
-import { trackIgnored } from "../../stats/ignored-types.ts";
 import { readConsumerAfter } from "../consumer.ts";
 import type { FirstFacts, SweeperFacts } from "../facts.ts";
 import { readFigures } from "../metrics.ts";
 import { readBacklog } from "./backlog.ts";
-import { type IgnoredReading, readIgnored } from "./ignored.ts";
 import { readQueueContent } from "./queues.ts";
-import { READ_TIMEOUT_MILLISECONDS, type Sources, withReadDeadline } from "./sources.ts";
+import type { Sources } from "./sources.ts";
 import { readTopic } from "./subscribers.ts";
 import { countWithoutRows } from "./without-rows.ts";
 
@@ -75,7 +76,6 @@ export async function readFirstRound(
     context.consumer && readOptional("Lambda", readConsumer()),
     readOptional("Lambda", readDeploys(context, cache)),
   ]);
-  // `countWithoutRows` counts the failures that are in their queue, and that `openRows` may lack.
   const [ignored, queuedDeadLetters, queuedUndelivered] = await Promise.all([
     readIgnored(ignoredItems, cache, context),
     withReadDeadline(
@@ -116,7 +116,7 @@ export async function readFirstRound(
 async function readReports(flagsPromise: Promise<OverviewFlags>, context: HealthContext) {
   const now = context.clock();
   const [{ points, finishedAt, items: minuteItems }, flags, lostWork] = await Promise.all([
-    readFigures("minute", now - (limits.recentMinutes - 1) * 60_000, now, context),
+    readFigures("minute", now - (limits.recentMinutes - 1) * MINUTE_MILLISECONDS, now, context),
     flagsPromise,
     readLostWork(context),
   ]);

@@ -1,10 +1,9 @@
 import { isLostWorkOpen } from "@todoke/core/telemetry/lost-work-row";
 import type { Cache } from "../../base/cache.ts";
 import type { HealthContext } from "../../base/context.ts";
-import { withDeadline } from "../../base/deadline.ts";
+import { READ_TIMEOUT_MILLISECONDS, withDeadline } from "../../base/deadline.ts";
 import { readReceipts } from "../../events/events.ts";
 import type { LostWork } from "../facts.ts";
-import { READ_TIMEOUT_MILLISECONDS } from "./sources.ts";
 
 const CACHE_MILLISECONDS = 10 * 60_000;
 

@@ -55,7 +55,8 @@ export type Prober = (state: {
  * Invokes the consumer with a probe: once after each deploy, and regularly while messages wait or
  * the last probe failed. An idle consumer is left alone, unless it runs under `sst dev`.
  */
-export function createProber({ consumer, clock, dynamodb, tables }: OperationsContext): Prober {
+export function createProber(context: OperationsContext): Prober {
+  const { consumer, clock } = context;
   let probed = NOT_PROBED;
   let lastProbe: { at: number; deployedAt: string | undefined; isRejected: boolean } | undefined;
   let probeInFlight: Promise<void> | undefined;
@@ -65,9 +66,7 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
       ({ failed_at }) => clock() - Date.parse(failed_at) <= GAP_MILLISECONDS,
     );
     probed = { ...probed, failing: recentFailures };
-    // `needsRecord`: the app's wrapper fails on an empty batch, so the probe must have an invented
-    // SQS record.
-    const attempt = async () => invokeConsumer(target, await needsRecord(dynamodb, tables.Ops));
+    const attempt = async () => invokeConsumer(target, await needsRecord(context));
     let results = await attempt();
     // A single failure can be one throttled call, so a new failure is probed twice. `sendProbe` has
     // already repeated a failure of the consumer itself.

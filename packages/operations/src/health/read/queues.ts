@@ -1,10 +1,11 @@
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import type { HealthContext } from "../../base/context.ts";
+import { withReadDeadline } from "../../base/deadline.ts";
 import { countMessages } from "../../base/queues.ts";
 import type { QueueContent, QueueFacts } from "../../retrying/queue-facts.ts";
 import { NO_RETRIES, readAllRetries } from "../../retrying/rows.ts";
 import { judgeQueue, type Memory } from "../rules/parts.ts";
-import { type Sources, withReadDeadline } from "./sources.ts";
+import type { Sources } from "./sources.ts";
 
 /**
  * Reads a queue's counts, the age of its oldest message, and the rows of its retrying events. For
@@ -30,8 +31,6 @@ export async function readQueueContent(
     // Without the retry rows, the messages look like any others that are not finished.
     isEmpty || !reader ? NO_RETRIES : readRetries(reader).catch(onReadError),
   ]);
-  // An age of 0 gives no `oldest`. `noneBefore` is set also then: CloudWatch has found no message
-  // that was sent before this time.
   const oldest = measured?.ageSeconds ? measured : undefined;
   const noneBefore = measured?.at;
   return { readAt: context.clock(), waiting, delayed, in_flight, oldest, noneBefore, retries };

@@ -6,6 +6,7 @@ import { STEPS } from "@todoke/core/telemetry/counters";
 import { readSnsSignal } from "@todoke/core/telemetry/signals";
 import type { Cache } from "../../base/cache.ts";
 import type { HealthContext } from "../../base/context.ts";
+import { withReadDeadline } from "../../base/deadline.ts";
 import { listRows } from "../../events/events.ts";
 import type { AroundDeploy, Facts, FirstFacts, NewestRow } from "../facts.ts";
 import { readFigures } from "../metrics.ts";
@@ -16,7 +17,7 @@ import { selectFailedRows } from "../rules/retries.ts";
 import { countOnlyIgnored, hadEvents } from "../rules/traffic.ts";
 import { addRecordedTimes } from "./lost-work.ts";
 import { completeQueue } from "./queues.ts";
-import { type Sources, withReadDeadline } from "./sources.ts";
+import type { Sources } from "./sources.ts";
 import { readUnfinishedChecks } from "./unfinished-checks.ts";
 
 export async function readSecondRound(
@@ -42,15 +43,11 @@ export async function readSecondRound(
   const [publishFailure, newestRows, countedUntil, aroundDeploy, unfinishedChecks] =
     await withReadDeadline(
       Promise.all([
-        // The consumer's last error of SNS.
         hasPending ? readSnsSignal(context) : undefined,
-        // A failure does not show whether it still lasts. So while something may be failing, the
-        // newest inbox rows show whether events are recorded and sent again.
         hasPending || selectFailedRows(rows).some(findOutageSource)
           ? readNewestRows(50, context)
           : [],
         minutes.some(hadEvents) ? undefined : readCountedUntil(context),
-        // Only if all events since the deploy were ignored.
         deployedAt && countOnlyIgnored({ ...firstFacts, queues }) > 0
           ? readAroundDeploy(deployedAt, sources.cache, context)
           : undefined,

@@ -1,6 +1,5 @@
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import type { Cache } from "../../base/cache.ts";
-import { withDeadline } from "../../base/deadline.ts";
 import type { Retries } from "../../retrying/rows.ts";
 import type { OverviewMemory } from "../memory.ts";
 import type { Prober } from "./prober.ts";
@@ -15,9 +14,3 @@ export interface Sources {
   readonly openMemory: OverviewMemory;
   readonly readRetries: (reader: QueueReader) => Promise<Retries>;
 }
-
-export const READ_TIMEOUT_MILLISECONDS = 8_000;
-
-/** Puts a time limit on a read of DynamoDB without which there is no overview. */
-export const withReadDeadline = <T>(read: Promise<T>): Promise<T> =>
-  withDeadline(READ_TIMEOUT_MILLISECONDS, "DynamoDB", read);

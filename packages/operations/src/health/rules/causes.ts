@@ -1,16 +1,6 @@
 // Finds the causes that the overview shows as cards and the sweeper sends as alerts. The states
 // from progress.ts decide whether there is a problem. Retrying events, outages and pauses explain
-// it.
-//
-// Work is `stalled` if it waits and none was finished for longer than the timeout. It is `behind`
-// if it has waited or failed for too long, or if its backlog keeps growing. It is `slow` if it
-// flows, but more than a batch waits for long. A cause with the severity `info` needs no action.
-//
-// explain.ts gives retrying events their severity. `probed` is what the probes of the consumer have
-// found.
-//
-// The API has its own names for some terms: `not_announcing` means not publishing, `stale` means
-// overdue, and `parked` means stopped.
+// it. explain.ts gives retrying events their severity.
 
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
@@ -46,7 +36,6 @@ import { describeWebhooks } from "./webhooks.ts";
 export interface Situation extends Omit<Facts, "sweeper" | "undelivered">, Outages {
   readonly consumerQueue: JudgedQueue;
   readonly subscriberQueues: readonly JudgedQueue[];
-  /** For each subscriber: its handlers, compared with the types that the consumer publishes. */
   readonly compared: Compared;
   readonly publishing: c.Progress;
   readonly sweeper: c.Sweeper;
@@ -138,7 +127,6 @@ function describeRecording(situation: Situation): c.Cause[] {
 
 function explainRecordingOutages(situation: Situation): Explained[] {
   const { consumerQueue: queue, probed } = situation;
-  // Faults that keep coming back, from the counters. Each can be too short for a sample to see.
   const recurring = findRecurringOutages(situation.minutes);
   const { state, since: stalledSince } = queue.progress;
   const sources = new Set([...situation.outages, ...recurring].map(({ source }) => source));
@@ -227,12 +215,11 @@ function describeUnexplainedDelay(
   ) {
     return [{ code: "consumer_paused", severity: "info" }];
   }
-  // A service that had failed a probe passed one again at the time `at`. Messages that failed
-  // before may still wait for their visibility timeout. But a stall that began well after the
-  // recovery is a new problem, such as a crash.
-  const explainsDelay = (at: string) =>
-    secondsSince(at, situation) < limits.visibilitySeconds &&
-    (since === undefined || Date.parse(since) - Date.parse(at) <= LATE_COUNT_MILLISECONDS);
+  // Messages that failed before a recovery may still wait for their visibility timeout. But a stall
+  // that began well after the recovery is a new problem, such as a crash.
+  const explainsDelay = (recoveredAt: string) =>
+    secondsSince(recoveredAt, situation) < limits.visibilitySeconds &&
+    (since === undefined || Date.parse(since) - Date.parse(recoveredAt) <= LATE_COUNT_MILLISECONDS);
   if (Object.values(probed.recovered).some(explainsDelay)) {
     return [{ code: "awaiting_retry", severity: "info" }];
   }

@@ -1,6 +1,6 @@
 // Types that used to be recorded, and that now only a wildcard ignores. SQS deletes their messages.
 import { isoTime } from "@todoke/core/base/time";
-import { isStillIgnored } from "../../stats/ignored-types.ts";
+import { isStillIgnored } from "../../ignored/rule.ts";
 import type { Facts } from "../facts.ts";
 
 /** Times are ISO 8601. */

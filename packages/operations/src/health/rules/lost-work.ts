@@ -1,5 +1,6 @@
 // Turns the rows of lost work into causes for the overview and the alerts. A row collects the
 // warnings of one kind from the consumer or a subscriber. An operator can mark it as fixed.
+import { DAY_MILLISECONDS } from "@todoke/core/base/durations";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import {
@@ -10,8 +11,6 @@ import {
 } from "@todoke/core/telemetry/lost-work-row";
 import type * as c from "../../contract.ts";
 import type { Facts, LostWork } from "../facts.ts";
-
-const DAY_MILLISECONDS = 86_400_000;
 
 type LostWorkFacts = Pick<Facts, "lostWork" | "now">;
 
@@ -37,7 +36,6 @@ const toCause = (row: LostWork): c.Cause => ({
   failed_at: row.last_at,
   recorded_from: computeRecordedFrom(row),
   fixed_up_to: row.fixed_up_to,
-  // `deadline` is for older callers of the API. `shown_until` is when the cause ends.
   deadline: isoTime(Date.parse(row.last_at) + DAY_MILLISECONDS),
   shown_until: isoTime(computeLostWorkEnd(row)),
 });

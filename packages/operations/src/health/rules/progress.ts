@@ -10,6 +10,7 @@
 // The rule has two steps. `observeSample` adds a sample to the part's memory. It takes the waits
 // out of the backlog, and notes since when work has been stuck and whether the backlog grows.
 // `judgeProgress` then turns that memory into a state: idle, flowing, behind, stalled or unknown.
+import { MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import { isoTime } from "@todoke/core/base/time";
 import type { OldestMessage } from "../../base/context.ts";
 import type * as c from "../../contract.ts";
@@ -163,7 +164,7 @@ export function observeSample(
     before?.emptyAt ?? 0,
     backlog === 0 ? now : 0,
     // The wait can go on until the next sample, and CloudWatch measures whole minutes.
-    sample.isAgeOfWait ? now + 2 * 60_000 : 0,
+    sample.isAgeOfWait ? now + 2 * MINUTE_MILLISECONDS : 0,
   );
   const oldest = findCurrentOldest(sample, emptyAt);
 
@@ -343,7 +344,7 @@ function computeRates(
   sample: Sample,
   finishedPerMinute: number | undefined,
 ): Pick<c.Progress, "finished_per_minute" | "arriving_per_minute"> {
-  const minutes = (at - (from?.at ?? at)) / 60_000;
+  const minutes = (at - (from?.at ?? at)) / MINUTE_MILLISECONDS;
   // Without two samples that are three seconds apart, the change of the queue gives no rate.
   if (from === undefined || minutes < 0.05 || sample.mayBeSilent) {
     return { finished_per_minute: finishedPerMinute && Math.ceil(finishedPerMinute) };

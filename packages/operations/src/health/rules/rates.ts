@@ -3,7 +3,7 @@
 // each sample, `addToTally` spreads the growth of that total over the minutes in which the work can
 // have been finished. Times are epoch milliseconds.
 
-const MINUTE_MILLISECONDS = 60_000;
+import { MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 
 const floorToMinute = (time: number): number => time - (time % MINUTE_MILLISECONDS);
 

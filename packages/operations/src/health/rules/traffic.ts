@@ -1,12 +1,13 @@
 // Derives from the counters of the last minutes what the overview says about traffic: the rates,
 // the time of the last event, and whether a deploy ignores all events.
+
+import { MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import { isoTime } from "@todoke/core/base/time";
+import { ROLLOUT_MILLISECONDS } from "../../activity/deploys.ts";
 import type * as c from "../../contract.ts";
 import type { Facts, FirstFacts } from "../facts.ts";
 import { toRatePerMinute } from "./rates.ts";
 
-/** After a deploy, Lambda can run the old code for a few more seconds. */
-export const ROLLOUT_MILLISECONDS = 10_000;
 /**
  * Some apps ignore most events. So a deploy is suspected only if at least this many recorded events
  * were expected and are missing. Fewer may just not have arrived.
@@ -48,7 +49,7 @@ export const hadEvents = (figures: c.Figures): boolean =>
 /** The end of the last minute in which the consumer had an event, or of the hour if that has expired. */
 export function findLastEventTime({ minutes, countedUntil, now }: Facts): string | undefined {
   const recent = minutes.findLast(hadEvents);
-  const end = recent ? Date.parse(recent.at) + 60_000 : countedUntil;
+  const end = recent ? Date.parse(recent.at) + MINUTE_MILLISECONDS : countedUntil;
   return end === undefined ? undefined : isoTime(Math.min(now, end));
 }
 
@@ -64,7 +65,7 @@ export function countOnlyIgnored(facts: Traffic): number {
   if (ignored < MISSING_EVENTS || minutesAfterDeploy.some((minute) => countHandled(minute) > 0))
     return 0;
   // An event that fails or waits is not ignored. Both sources are needed: no counter has the waits,
-  // and during an outage no retry rows are written. `queues[0]` is the consumer's queue.
+  // and during an outage no retry rows are written.
   const hasRetries =
     minutesAfterDeploy.some((minute) => minute.given_back > 0) ||
     facts.queues[0].content?.retries.rows.some(({ first_at }) => isAfterDeploy(first_at, facts));

@@ -6,30 +6,34 @@
 // Without an accepted request, a named webhook must be quiet for three days, because it may get
 // only one request a day. All ages count until the sweeper's last read of CloudWatch, so no problem
 // ends while CloudWatch is not read.
+import {
+  DAY_MILLISECONDS,
+  HOUR_MILLISECONDS,
+  MINUTE_MILLISECONDS,
+} from "@todoke/core/base/durations";
 import { isoTime } from "@todoke/core/base/time";
 import type { WebhookRefusals } from "@todoke/core/ops/columns";
 import type * as c from "../../contract.ts";
 import type { Facts } from "../facts.ts";
 
-const MINUTE = 60_000;
 /** The shortest quiet time. Before it is over, a later refusal may not have reached CloudWatch. */
-const QUIET_MILLISECONDS = 5 * MINUTE;
+const QUIET_MILLISECONDS = 5 * MINUTE_MILLISECONDS;
 /**
  * The same time as for the alarm. Providers retry after pauses, and not every retry should send an
  * alert.
  */
-const LONG_QUIET_MILLISECONDS = 60 * MINUTE;
+const LONG_QUIET_MILLISECONDS = HOUR_MILLISECONDS;
 const LONGEST_QUIET_MILLISECONDS = 6 * LONG_QUIET_MILLISECONDS;
 /**
  * The quiet time for a webhook that has accepted nothing since. The app may have removed or renamed
  * it. Stripe retries for this long.
  */
-const SILENT_MILLISECONDS = 3 * 24 * 60 * MINUTE;
+const SILENT_MILLISECONDS = 3 * DAY_MILLISECONDS;
 /**
  * How long reads of CloudWatch must fail before the overview says so. Until then, the next read can
  * make up for a failed one.
  */
-const UNREAD_MILLISECONDS = 5 * MINUTE;
+const UNREAD_MILLISECONDS = 5 * MINUTE_MILLISECONDS;
 /** So many refusals without an accepted request are an outage, and no stray request. */
 const OUTAGE_REQUESTS = 10;
 
@@ -40,9 +44,8 @@ const hasAcceptedSince = ({ accepted_at, last_at }: WebhookRefusals): boolean =>
  * How long a webhook that accepts requests again must stay without a refusal, until the problem
  * ends.
  *
- * `is_mixed`: it has accepted a request between two refusals. With two endpoints and one secret, a
- * webhook accepts some requests and is still broken. `returns`: how often the refusals have started
- * again within a day.
+ * With two endpoints and one secret, a webhook accepts some requests and is still broken
+ * (`is_mixed`).
  */
 function chooseQuietMilliseconds({ is_mixed, returns, count }: WebhookRefusals): number {
   if (returns >= 2) return LONGEST_QUIET_MILLISECONDS;
@@ -62,10 +65,7 @@ export function isRefusalOpen(
   refusals: readonly WebhookRefusals[],
   readAt: number,
 ): boolean {
-  // The sweeper has already found that this problem has ended.
   if (refusal.is_over) return false;
-  // An alert needs two sweeps. So a new refusal stays open for `sweeps_left` more sweeps, even if
-  // it is fixed.
   if (refusal.sweeps_left > 0) return true;
   const quietMilliseconds = readAt - refusal.last_at;
   if (refusal.webhook !== undefined)
@@ -96,8 +96,8 @@ export function describeWebhooks({ webhooks, now }: Pick<Facts, "webhooks" | "no
     .map(
       (refusal): c.Cause => ({
         code: "webhook_refused",
-        // `since_accepted` counts the refusals after the last accepted request. The higher severity
-        // gives an outage its own alert, even if a stray request has already sent one.
+        // The higher severity gives an outage its own alert, even if a stray request has already
+        // sent one.
         severity: refusal.since_accepted >= OUTAGE_REQUESTS ? "critical" : "warning",
         webhook: refusal.webhook,
         reason: refusal.reason,

@@ -1,6 +1,7 @@
 // The sweeper's task "dead letters": imports the messages of the dead-letter queues as rows in
 // DynamoDB. The message of an open row stays in its queue, and is called the row's "copy".
 // The row of a missed notification has no message.
+import { DAY_MILLISECONDS, MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import { errorText } from "@todoke/core/base/errors";
 import { sumCounts } from "@todoke/core/base/sum";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
@@ -21,29 +22,27 @@ import {
 import { closeHandled } from "./handled-notifications.ts";
 import { resolveTakenCopies } from "./taken-copies.ts";
 
-const MINUTE = 60_000;
-
 /** A dead letter counts as new for this long, so that one burst is one alarm. */
-const NEW_MILLISECONDS = 15 * MINUTE;
+const NEW_MILLISECONDS = 15 * MINUTE_MILLISECONDS;
 
 /**
  * The queue's counts do not change if one message arrives while another one leaves. So the queue is
  * read again after this time, even with unchanged counts.
  */
-const REREAD_MILLISECONDS = 15 * MINUTE;
+const REREAD_MILLISECONDS = 15 * MINUTE_MILLISECONDS;
 
 /**
  * The same for a queue with a long FIFO group: one that fills a whole batch, and so hides its later
  * messages. To see those, a reading must send the group's copies to its end again, so this is done
  * rarely.
  */
-const REREAD_LONG_GROUP_MILLISECONDS = 24 * 60 * MINUTE;
+const REREAD_LONG_GROUP_MILLISECONDS = DAY_MILLISECONDS;
 
 /**
  * A copy is "taken" if another program has removed it from the queue, as when the app redrives with
  * SQS. Its event may then still wait in the event queue. This time spans one reread.
  */
-const TAKEN_MILLISECONDS = REREAD_MILLISECONDS + 5 * MINUTE;
+const TAKEN_MILLISECONDS = REREAD_MILLISECONDS + 5 * MINUTE_MILLISECONDS;
 
 /** The end of the sweeper's time is not used for reading. */
 const RESERVE_MILLISECONDS = 5_000;
@@ -146,13 +145,8 @@ interface CountedQueue {
 }
 
 /**
- * Reads the queue if its counts have changed, or if a reread is due. Then it saves for the next
- * run:
- *
- * - `left`: the messages that are still in the queue.
- * - `surplus`: those messages minus the open rows. A new row with its copy does not change it.
- * - `next_at`: when to read again, even without a change.
- * - `taken_at`: when another program has last taken messages out.
+ * Reads the queue if its counts have changed, or if a reread is due. Then it saves the `LastImport`
+ * for the next run.
  *
  * @returns false if the queue must not be read, because it has a dead-letter queue itself
  */
@@ -186,13 +180,12 @@ async function importQueue(
   const taken_at = depth < last.left ? clock() : last.taken_at;
   // If the time was too short, the next run continues for as long as it finds work.
   const hasMore = !result.isComplete && result.created.size + removed > 0;
-  // `result.sent` has the copies that were sent to the end of a long group.
   const pause = result.sent.size > 0 ? REREAD_LONG_GROUP_MILLISECONDS : REREAD_MILLISECONDS;
   const next_at = hasMore ? 0 : clock() + pause;
   await save({ left, removed, surplus: left - nowOpen, in_flight, next_at, taken_at });
 
-  // `result.copied` has the rows whose copy is in the queue. If they are fewer than the open rows,
-  // copies were taken. The app may have redriven them itself.
+  // If there are fewer copies than open rows, copies were taken. The app may have redriven them
+  // itself.
   if (kind === "dead_letter" && result.isComplete && result.copied.size < nowOpen) {
     // If copies were taken recently, all open rows are checked. Otherwise only the new ones are: a
     // new copy can be taken before the sweeper has counted it.

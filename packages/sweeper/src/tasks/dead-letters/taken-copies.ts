@@ -47,8 +47,8 @@ export async function resolveTakenCopies(
   const { consumer } = context;
   if (consumer === undefined) return;
   const isTaken = ({ message_id, job, reason }: DeadLetterRow) =>
-    // `moved`: a job has redriven the dead letter, and waits for its result. The message of an
-    // `ended_process` has crashed the consumer, and checking it could do so again.
+    // The message of an `ended_process` has crashed the consumer, and checking it could do so
+    // again.
     !copied.has(message_id) && job?.outcome !== "moved" && reason !== "ended_process";
   const filter = { kind: "dead_letter", status: "open", from } as const;
   let cursor: string | undefined;
@@ -81,8 +81,7 @@ async function pickRecorded(
     maxBytes: REQUEST_BYTES,
     bytesOf: countResponseBytes,
   });
-  // If the app has wrapped its handler, the wrapper may reject a probe that has no SQS record.
-  const withRecord = await needsRecord(context.dynamodb, context.tables.Ops);
+  const withRecord = await needsRecord(context);
   const recorded = new Set<string>();
   for (const batch of batches) {
     const fields: AreRecordedRequest = { todokeAreRecorded: batch.map(([, message]) => message) };
