@@ -1,11 +1,11 @@
-import { BatchWriteItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { DAY_MILLISECONDS, HOUR_MILLISECONDS, MINUTE_MILLISECONDS } from "../base/durations.ts";
 import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
-import { abortBefore, backoffMilliseconds, isoTime, type TimeLeft } from "../base/time.ts";
+import { abortBefore, isoTime, type TimeLeft } from "../base/time.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
+import { batchWrite } from "../dynamodb/batch-write.ts";
 import { pickTable, type TableHandle } from "../dynamodb/handle.ts";
 import { addReceipt } from "../inbox/changes.ts";
 import { queryIndex, toTimelineRange } from "../inbox/indexes.ts";
@@ -75,7 +75,6 @@ const OVERLAP = 15 * MINUTE_MILLISECONDS;
  */
 const EXPIRING_AGE = 35 * DAY_MILLISECONDS;
 
-const BACKOFF = { baseMilliseconds: 100, capMilliseconds: 1_000 };
 const CONCURRENCY = { concurrency: limits.concurrency };
 
 const hasTime = ({ timeLeft }: Run): boolean => timeLeft() > 2 * limits.stopStartingMilliseconds;
@@ -124,16 +123,8 @@ async function addMissingReceipts(eventIds: readonly string[], run: Run): Promis
   const missing = eventIds.filter((id) => !receipts.has(id));
   for (const ids of inBatches(missing, { maxEntries: limits.batchWriteItems })) {
     const rows = await findItems(inbox, ids, createReadOptions(run.timeLeft));
-    let unwritten = [...rows.values()].map((row) => addReceipt(run.tables, readRow(row)));
-    for (let attempt = 0; unwritten.length > 0; attempt++) {
-      if (attempt > 0) {
-        if (!hasTime(run)) throw new Error(`DynamoDB left ${unwritten.length} receipts unwritten`);
-        await run.sleep(backoffMilliseconds(BACKOFF, attempt, run.random));
-      }
-      const write = new BatchWriteItemCommand({ RequestItems: { [inbox.tableName]: unwritten } });
-      const response = await run.dynamodb.send(write, createAbortOptions(run));
-      unwritten = response.UnprocessedItems?.[inbox.tableName] ?? [];
-    }
+    const puts = [...rows.values()].map((row) => addReceipt(run.tables, readRow(row)));
+    await batchWrite(inbox, puts, run.timeLeft);
     run.written += rows.size;
   }
 }
