@@ -2,6 +2,7 @@
 // it with the functions of this file.
 import { isDeepStrictEqual } from "node:util";
 import { toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { isRowKey } from "@todoke/core/inbox/keys";
 import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import * as z from "zod";
@@ -55,9 +56,8 @@ export async function takeSnapshot({ outputs, scan }: Stage): Promise<Snapshot> 
     scanBoth("deadLetters"),
   ]);
   const notes = noteItems.map((item) => Note.parse(toPlain(item)));
-  const { receipt = [], row = [] } = Object.groupBy(inbox, ({ event_id }) =>
-    isReceiptKey(event_id?.S ?? "") ? "receipt" : "row",
-  );
+  const receipt = inbox.filter(({ event_id }) => isReceiptKey(event_id?.S ?? ""));
+  const row = inbox.filter(({ event_id }) => isRowKey(event_id?.S ?? ""));
   return {
     rows: new Map(
       rows

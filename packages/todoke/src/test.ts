@@ -12,6 +12,7 @@ export {
   type TokenRequestOptions,
 } from "./try/signed-request.ts";
 export type { TableInput } from "./try/test-tables.ts";
+export type { TriedTimer } from "./try/test-timers.ts";
 export {
   type AcceptedEvent,
   type ConsumerTrial,
@@ -25,6 +26,7 @@ export {
   type TryOptions,
   tryConsumer,
   tryEvent,
+  type WithTimers,
 } from "./try/try-event.ts";
 export {
   type SentEvent,

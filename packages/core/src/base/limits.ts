@@ -157,6 +157,9 @@ export const limits = {
   /** A call to AWS is aborted after this, so a hanging connection cannot use up the invocation. */
   callTimeoutMilliseconds: 10_000,
 
+  /** The size of a timer's message. The sweeper holds 400 of them at a time. */
+  timerBytes: 32 * 1_024,
+
   /** Partitions of each index of the inbox. */
   shardCount: 16,
 
@@ -165,7 +168,7 @@ export const limits = {
    */
   auditTtlDays: 400,
 
-  /** A partition key can have 2,048 bytes. The rest is for the prefixes of receipts. */
+  /** A partition key can have 2,048 bytes. The rest is for the keys of receipts and timers. */
   eventIdBytes: 1_024,
 
   /** https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html */

@@ -31,7 +31,7 @@ export function refuseIfTooDeep(
   return {
     kind: "refused",
     reason: "chain_too_long",
-    detail: `This ${type.type} was caused by ${printable(place.causeType, 200)}, in a chain that already has ${limits.chainEvents} events. That looks like a loop. If the chain repeats or delays work on purpose, see docs/recipes/timers.md`,
+    detail: `This ${type.type} was caused by ${printable(place.causeType, 200)}, in a chain that already has ${limits.chainEvents} events. That looks like a loop. If the chain repeats or delays work on purpose, see docs/timers.md`,
     eventId,
     eventType: type.type,
     // The arguments say that the definition has read no field yet, and may read more.

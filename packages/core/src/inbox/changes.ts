@@ -74,7 +74,7 @@ export function eraseContent(
   const isPending = status === "pending";
   const patch = Inbox.patch({ event_id })
     .set(isPending ? { erased_at, status: "sent", no_notification: true } : { erased_at })
-    .remove(["notification", "wrote", "last_error"])
+    .remove(["notification", "wrote", "timers", "last_error"])
     .remove(isPending ? ["pending_shard", "due_at", "parked_at", "message_id"] : [])
     .data(({ source }, { remove }) => {
       // DynamoDB refuses a path into a map that the row does not have.
@@ -88,6 +88,25 @@ export function eraseContent(
     );
   return { Update: toInput(patch, tables.ProcessedEvents) };
 }
+
+/**
+ * Removes a timer's message, and takes it out of the index, so that it is never sent. The API may
+ * not delete items of the inbox. It fails if the timer is already sent or erased.
+ */
+export const eraseTimer = (
+  tables: TableNames<"ProcessedEvents">,
+  key: string,
+  erased_at: string,
+): TransactWriteItem => ({
+  Update: {
+    TableName: tables.ProcessedEvents,
+    Key: { event_id: { S: key } },
+    UpdateExpression: "SET erased_at = :at REMOVE body, #group, caused_by, pending_shard, due_at",
+    ConditionExpression: "attribute_exists(body)",
+    ExpressionAttributeNames: { "#group": "group" },
+    ExpressionAttributeValues: { ":at": { S: erased_at } },
+  },
+});
 
 /**
  * Stores the receipt of an event that another program has applied. It fails if Todoke knows the id.

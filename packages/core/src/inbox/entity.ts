@@ -69,6 +69,8 @@ export const Inbox = new Entity({
      * known.
      */
     wrote_more: { type: "boolean" },
+    /** The timers that the event has set. The list stays when they are sent. */
+    timers: { type: "any" },
     /** The row gets no TTL: `keepForever` is set, or the transaction had no room for a receipt. */
     keep: { type: "boolean" },
     ttl: { type: "number" },

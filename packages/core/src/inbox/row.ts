@@ -22,6 +22,13 @@ export interface WrittenRow {
   readonly key: Readonly<Record<string, unknown>>;
 }
 
+/** A timer in the inbox row of the event that has set it. Id and type are those of the due event. */
+export interface ListedTimer {
+  readonly event_id: string;
+  readonly event_type: string;
+  readonly due_at: string;
+}
+
 /**
  * An inbox row as it is read. Another program may have written it, with only an id and a status, so
  * a missing or invalid column is undefined and never an error. Times are ISO 8601 in UTC; `ttl` is
@@ -67,6 +74,7 @@ export interface InboxRow {
   readonly wrote: readonly WrittenRow[];
   /** The event also wrote rows whose keys are not stored. */
   readonly wrote_more?: true;
+  readonly timers?: readonly ListedTimer[];
   /** The row never expires. */
   readonly keep: boolean;
   readonly ttl: number | undefined;
@@ -111,6 +119,7 @@ export function readRow(item: Item): InboxRow {
     },
     wrote: Array.isArray(row.wrote) ? row.wrote.filter(isWrittenRow) : [],
     ...(row.wrote_more === true && { wrote_more: true }),
+    ...(Array.isArray(row.timers) && { timers: row.timers.filter(isListedTimer) }),
     // A row without `shard` is another program's. It is not in the timeline index, so the migration
     // never gives it a receipt. Unless it has a TTL already, it must therefore never expire.
     keep: row.keep === true || (row.shard === undefined && row.ttl === undefined),
@@ -135,6 +144,10 @@ const isNotification = (value: unknown): value is Notification =>
 
 const isWrittenRow = (value: unknown): value is WrittenRow =>
   isJsonObject(value) && typeof value.table === "string" && isJsonObject(value.key);
+
+const isListedTimer = (value: unknown): value is ListedTimer =>
+  isJsonObject(value) &&
+  [value.event_id, value.event_type, value.due_at].every((field) => typeof field === "string");
 
 /**
  * The partition of both indexes in which an event is listed. CRC-32 spreads even consecutive ids

@@ -24,6 +24,14 @@ export type SendOutcome =
   | { readonly kind: "sent"; readonly messageId: string }
   | { readonly kind: "unsent"; readonly error: string };
 
+/** For the error of an outcome, which begins with SQS's code for an entry or for a request. */
+export const isTooLong = (error: string): boolean =>
+  /^[^:]*(InvalidParameterValue|TooLong)/.test(error);
+
+/** Whether SQS refuses this message, and may still accept others. */
+export const isFaultOfMessage = (error: string): boolean =>
+  isTooLong(error) || /^[^:]*InvalidMessageContents/.test(error);
+
 /**
  * Sends messages to an SQS queue in batches, and reads the result of each entry.
  *

@@ -71,7 +71,7 @@ test.each<[RegExp, unknown, SendOptions?]>([
   [/11 attributes/, valid, { attributes: eleven }],
   [/group must be/, valid, { group: "" }],
   [
-    /delaySeconds is 901. SQS accepts a whole number from 0 to 900\. .*docs\/recipes\/timers\.md$/,
+    /delaySeconds is 901. SQS accepts a whole number from 0 to 900\. .*docs\/timers\.md$/,
     valid,
     { delaySeconds: 901 },
   ],

@@ -8,7 +8,12 @@ import { markAsOwnError } from "../base/quoting.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
 import type { EventType } from "../definition/event.ts";
 import { messageBytes } from "../messages/attributes.ts";
-import { type OutgoingMessage, sendToQueue } from "../messages/queue.ts";
+import {
+  isFaultOfMessage,
+  isTooLong,
+  type OutgoingMessage,
+  sendToQueue,
+} from "../messages/queue.ts";
 import { buildFollowUpAttributes, getCurrentHandlerRun, type HandlerRun } from "./follow-up.ts";
 import {
   type OutgoingEvent,
@@ -70,10 +75,6 @@ export interface QueueSender {
 /** The SDK also retries a failed request, but never a failed entry. */
 const ATTEMPTS = 3;
 const RETRY = { baseMilliseconds: 200, capMilliseconds: 1_000 };
-
-/** SQS's codes for an entry and for a request. */
-const TOO_LONG = /^[^:]*(InvalidParameterValue|TooLong)/;
-const INVALID_CONTENT = /^[^:]*InvalidMessageContents/;
 
 /**
  * If SQS accepts nothing in this many requests in a row, the queue is assumed to be at fault, and
@@ -225,10 +226,9 @@ async function sendRound(
       }
       const error = outcome?.error ?? "SQS gave no result";
       const { count = 0, wasTooLong = false } = failures.get(index) ?? {};
-      const isTooLong = TOO_LONG.test(error);
-      failures.set(index, { count: count + 1, error, wasTooLong: wasTooLong || isTooLong });
+      failures.set(index, { count: count + 1, error, wasTooLong: wasTooLong || isTooLong(error) });
       // Many messages that SQS refuses for their content must not keep the valid ones from being sent.
-      if (!isTooLong && !INVALID_CONTENT.test(error)) errorOfQueue = error;
+      if (!isFaultOfMessage(error)) errorOfQueue = error;
     }
     hasSent ||= accepted.length > 0;
     failedRequests = accepted.length === 0 && errorOfQueue ? failedRequests + 1 : 0;

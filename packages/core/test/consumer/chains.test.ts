@@ -117,7 +117,7 @@ test("a loop ends at its 17th event, and no follow-up has Lambda's count", async
     {
       reason: "chain_too_long",
       body: next.body,
-      detail: expect.stringContaining("docs/recipes/timers.md"),
+      detail: expect.stringContaining("docs/timers.md"),
     },
   ]);
   expect([world.acknowledged.all.length, warnings]).toEqual([16, []]);

@@ -130,7 +130,7 @@ test("each event has its own delay, and a FIFO queue gets none of a call with de
   const fifo = await startQueue(true);
   const sending = sendEvents(events, () => 30_000, fifo.sender);
   await expect(sending).rejects.toThrow(SendRefused);
-  await expect(sending).rejects.toThrow("docs/recipes/timers.md");
+  await expect(sending).rejects.toThrow("docs/timers.md");
   expect(fifo.requests()).toBeUndefined();
 });
 

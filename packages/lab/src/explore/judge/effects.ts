@@ -1,6 +1,7 @@
 // The explorer's checks of each commit: an event has one effect, and its rows are written together
 // with its receipt.
 import { isDeepStrictEqual } from "node:util";
+import { isRowKey } from "@todoke/core/inbox/keys";
 import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import type { Payload } from "../../domain.ts";
 import type { Row } from "../expression.ts";
@@ -53,7 +54,7 @@ export function checkSqlCommit(
 
 /** A new inbox row, or one that replaces another. */
 const isRecording = ({ key, before, after }: Change): boolean =>
-  !isReceiptKey(key) &&
+  isRowKey(key) &&
   after !== undefined &&
   (before === undefined || !isDeepStrictEqual(before.source, after.source));
 
