@@ -83,6 +83,20 @@ test("the check for missed notifications reads half a unit for each event and ea
   ]);
 });
 
+test("one run sends ten times the timers with at most ten times the calls", () => {
+  // The bench itself fails if a timer is not sent once, or not deleted.
+  const [few, many, ratio] = figuresOf(/^due timers/);
+  expect([few, many]).toMatchObject([
+    { name: "50 timers", runs: 1 },
+    { name: "500 timers", runs: 1 },
+  ]);
+  expect(ratio?.calls).toBeLessThanOrEqual(10);
+});
+
+test("a run makes four calls for timers that are not due, however many wait", () => {
+  expect(figuresOf(/no timer due/).map(({ timerQueries }) => timerQueries)).toEqual([4, 4, 4]);
+});
+
 test("the other parts have figures", () => {
   expect(figuresOf(/^a model:/)[0]?.eventsPerSecond).toBeGreaterThan(0);
   expect(figuresOf(/^cold start/)[0]?.sentMilliseconds).toBeGreaterThan(0);

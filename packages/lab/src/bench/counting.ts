@@ -2,6 +2,7 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Tables } from "@todoke/core/dynamodb/tables";
+import type { AppFunction } from "@todoke/local/base/app";
 import { pass } from "@todoke/local/faults/gateway";
 import { asRecords, type Call } from "@todoke/local/faults/wire";
 import { type System, startSystem } from "@todoke/local/system/system";
@@ -18,16 +19,19 @@ export type Counted = Required<
   calls: number;
 };
 
+const SWEEPER = { module: createRequire(import.meta.url).resolve("@todoke/lambda/sweeper") };
+
 /** @param contestant the consumer's file in `contestants/` */
 export function startCountedSystem(
   contestant: string,
   folder: string,
   tables: Tables = thingTables,
+  sweeper: AppFunction = SWEEPER,
 ): Promise<System> {
   return startSystem({
     app: {
       consumer: { module: join(import.meta.dirname, `../contestants/${contestant}.ts`) },
-      sweeper: { module: createRequire(import.meta.url).resolve("@todoke/lambda/sweeper") },
+      sweeper,
       subscribers: {},
       tables,
     },

@@ -12,6 +12,7 @@ import { measurePostgresBatches } from "./postgres.ts";
 import { measureQuietStage } from "./quiet.ts";
 import { measureRecovery } from "./recovery.ts";
 import { measureSendWithTx } from "./send.ts";
+import { measureTimers } from "./timers.ts";
 import { measureLoadBatches, measureWarmBatches, measureWarmSingleEvents } from "./warm.ts";
 
 /** The parts of a whole run, in their order. */
@@ -28,6 +29,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   send: measureSendWithTx,
   recovery: measureRecovery,
   growth: measureGrowth,
+  timers: measureTimers,
   missed: modelMissed,
   async *costs(settings) {
     yield* measureCosts(settings);
