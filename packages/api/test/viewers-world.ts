@@ -2,6 +2,7 @@ import { InvokeCommand, LambdaClient } from "@aws-sdk/client-lambda";
 import { createApi } from "@todoke/api/app";
 import { isoTime } from "@todoke/core/base/time";
 import { transact } from "@todoke/core/dynamodb/transaction";
+import { toTimerItem } from "@todoke/core/inbox/timer";
 import { saveAlerts } from "@todoke/core/ops/alerts";
 import { requestConsumerPause } from "@todoke/core/ops/consumer-pause";
 import { sendUpdate } from "@todoke/core/ops/entities";
@@ -56,7 +57,16 @@ export async function startWorldWithSecrets() {
   const sent = buildSentRow("event-sent", "hushbody");
   const source = { ...sent.source, group_id: "hushgroup" };
   const wrote = [{ table: "Orders", key: { order_id: "hushkey" } }];
-  await putRows(direct, "ProcessedEvents", [{ ...sent, source, wrote }]);
+  const due = {
+    eventId: "event-due",
+    eventType: "order.placed",
+    dueAt: "2100-01-01T00:00:00.000Z",
+  };
+  const timers = [{ event_id: due.eventId, event_type: due.eventType, due_at: due.dueAt }];
+  await putRows(direct, "ProcessedEvents", [
+    { ...sent, source, wrote, timers },
+    toTimerItem({ ...due, body: "hushtimer", group: due.eventId }, sent),
+  ]);
   await putCounters(direct, clock(), ["order.placed"]);
   await world.process(buildOrder("event-queued", { customerId: "hushbody" }));
   world.faults.add({

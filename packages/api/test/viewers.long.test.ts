@@ -103,7 +103,7 @@ const SECRETS = {
   "GET /event-summary": "",
   "GET /event-expiry": "",
   "GET /event-types": "",
-  "GET /events/{event_id}": "app body group handler key log row sns",
+  "GET /events/{event_id}": "app body group handler key log row sns timer",
   "GET /events/{event_id}/deliveries": "handler",
   "GET /events/{event_id}/chain": "",
   "GET /events/{event_id}/retrying": "group handler load sql wait",
@@ -123,6 +123,7 @@ const SECRETS = {
   "GET /sweeper": "sns",
   "GET /sweeper/runs": "sns",
   "GET /sweeper/run-count": "",
+  "GET /sweeper/timers": "",
   "GET /activity": "job",
 };
 

@@ -21,4 +21,5 @@ export * from "./contract/sandbox.ts";
 export * from "./contract/search.ts";
 export * from "./contract/status.ts";
 export * from "./contract/sweeper.ts";
+export * from "./contract/timers.ts";
 export * from "./contract/type-figures.ts";

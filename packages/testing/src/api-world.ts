@@ -4,6 +4,7 @@ import { createApi } from "@todoke/api/app";
 import type { ApiContext, LogLine } from "@todoke/api/context";
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { BatchResult } from "@todoke/core/consumer/result";
+import type { Registry } from "@todoke/core/definition/event";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
@@ -20,6 +21,7 @@ export interface ApiWorldOptions {
   readonly fifo?: boolean;
   readonly database?: SenderDatabase;
   readonly tables?: Tables;
+  readonly registry?: Registry;
 }
 
 /**
@@ -27,8 +29,8 @@ export interface ApiWorldOptions {
  * engines behind the gateway, with a token for each role. Time passes only if the test raises
  * `time.ahead`, or if the code sleeps. Each request, send and batch takes one millisecond.
  */
-export async function startApiWorld({ fifo = false, database, tables }: ApiWorldOptions = {}) {
-  const world = await startWorld({ fifo, checksConsumer: true, ...(tables && { tables }) });
+export async function startApiWorld({ database, ...options }: ApiWorldOptions = {}) {
+  const world = await startWorld({ ...options, checksConsumer: true });
   const restoreDate = freezeDate();
   const { messaging, gateway } = world;
   // `sleep` advances the clock instead of waiting, and runs the test's `meanwhile`.

@@ -9,17 +9,18 @@ import { createTables } from "@todoke/local/engines/tables";
 import { INBOX_TAG, SUBSCRIBER_TAG } from "@todoke/operations/base/subscriptions";
 import type { ContentHit, EraseItem } from "@todoke/operations/contract";
 import { expect } from "vitest";
+import type { ApiWorldOptions } from "./api-world.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 /**
  * Starts the test world of dead letters with the subscriber Mailer, and adds the steps that tests
  * of erasing personal data share.
  */
-export async function startErasingWorld({ fifo = false } = {}) {
-  const world = await startDeadLetterWorld({ fifo });
+export async function startErasingWorld(options: ApiWorldOptions = {}) {
+  const world = await startDeadLetterWorld(options);
   const { sqs, sns, topicArn: TopicArn } = world.owner;
   await createTables(world.direct, { MailerInbox: subscriberInbox });
-  if (!fifo) {
+  if (!options.fifo) {
     const tags = { [SUBSCRIBER_TAG]: "Mailer", [INBOX_TAG]: "MailerInbox", "todoke:ops": "Ops" };
     await sqs.send(new CreateQueueCommand({ QueueName: "mailer", tags }));
     const Endpoint = world.messaging.events.arn.replace(/[^:]+$/, "mailer");

@@ -1,6 +1,7 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import { countRuns, listRuns } from "@todoke/core/ops/sweeper-runs";
 import * as c from "@todoke/operations/contract";
+import { readNextTimers } from "@todoke/operations/events/timers";
 import { readSweeper } from "@todoke/operations/health/overview";
 import { setSweeperPause, sweepNow } from "@todoke/operations/health/sweeper";
 import type { ApiContext } from "../context.ts";
@@ -27,6 +28,10 @@ export const sweeperRoutes = (context: ApiContext) =>
         const items = rows.map(({ error, ...run }) => ({ ...run, ...(error && { error }) }));
         return http.json({ items, ...(next_cursor && { next_cursor }) }, 200);
       },
+    )
+    .openapi(
+      route("get", "/sweeper/timers", "viewer", "List the timers that are due next", c.NextTimers),
+      async (http) => http.json(await readNextTimers(context), 200),
     )
     .openapi(
       route("post", "/sweeper/run", "operator", "Run the sweeper now", c.SweepRun, {

@@ -18,7 +18,7 @@ export type AuditAction =
   | "undelivered.resend"
   | "subscriber.replay"
   | "subscriber.rerun"
-  | `${"event" | "dead_letters" | "undelivered" | "note" | "remembered" | "refusal"}.erase`
+  | `${"event" | "dead_letters" | "undelivered" | "note" | "remembered" | "refusal" | "timer"}.erase`
   | "consumer.pause"
   | "consumer.resume"
   | "job.stop"

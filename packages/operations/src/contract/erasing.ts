@@ -12,9 +12,9 @@ const Value = z
   .describe("For example an email address. It is neither stored nor logged.");
 
 const Kind = z
-  .enum(["event", "dead_letter", "undelivered", "note", "remembered", "refusal"])
+  .enum(["event", "dead_letter", "undelivered", "note", "remembered", "refusal", "timer"])
   .describe(
-    "`note`: a reason, an error or a guessed id in Activity, a job or a failure report, or the texts of a retrying event. `remembered`: a result of a subscriber's `remember`. `refusal`: the refusals of `once` that a subscriber has stored for one notification.",
+    "`note`: a reason, an error or a guessed id in Activity, a job or a failure report, or the texts of a retrying event. `remembered`: a result of a subscriber's `remember`. `refusal`: the refusals of `once` that a subscriber has stored for one notification. `timer`: a timer that has not fired.",
   );
 
 const name = { kind: Kind, id: markPayload(z.string().min(1).max(4_000)) };
@@ -31,7 +31,7 @@ export const ContentHit = z
     state: z
       .enum(["finished", "unfinished", "queued", "retrying", "erased"])
       .describe(
-        "`unfinished`: pending or open, so erasing needs `force`. `queued`: being redriven, so it cannot be erased yet. `retrying`: it can be erased, but its message may still be in SQS, and the next attempt then stores the text again. `erased`: only its event id is left.",
+        "`unfinished`: pending, open, or a timer, so erasing needs `force`. `queued`: being redriven, so it cannot be erased yet. `retrying`: it can be erased, but its message may still be in SQS, and the next attempt then stores the text again. `erased`: only its event id is left.",
       ),
     event_id: PayloadText.optional(),
     event_id_guessed: IdIsGuessed,

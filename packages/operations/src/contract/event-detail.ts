@@ -3,6 +3,7 @@ import { usedSteps } from "@todoke/core/subscriber/used-step";
 import { EventId, Instant, Whole } from "./common.ts";
 import { DeadLetter } from "./dead-letters.ts";
 import { Event, Receipt } from "./events.ts";
+import { Timer } from "./timers.ts";
 import { AwsError, markPayload, PayloadText, PublicText } from "./visibility.ts";
 
 const sending = { sent_by: Event.shape.sent_by, message_id: Event.shape.message_id };
@@ -83,6 +84,7 @@ export const EventDetail = z
       .array(DeadLetter)
       .describe("Dead letters and undelivered notifications with this event id."),
     timeline: z.array(Step).describe("Oldest first."),
+    timers: z.array(Timer).optional().describe("Those that it has set, earliest first."),
     source: z
       .object({ message_id: PublicText.optional(), trace_id: PublicText.optional() })
       .optional(),

@@ -11,6 +11,7 @@ import { createValueFinder } from "./find.ts";
 import { planNoteErasure } from "./notes.ts";
 import type { PlanErasure } from "./place.ts";
 import { planRefusalErasure, planRememberedErasure } from "./subscriber-items.ts";
+import { planTimerErasure } from "./timers.ts";
 
 const KINDS: Record<c.EraseItem["kind"], readonly [AuditAction, PlanErasure]> = {
   event: ["event.erase", planEventErasure],
@@ -19,6 +20,7 @@ const KINDS: Record<c.EraseItem["kind"], readonly [AuditAction, PlanErasure]> = 
   note: ["note.erase", planNoteErasure],
   remembered: ["remembered.erase", planRememberedErasure],
   refusal: ["refusal.erase", planRefusalErasure],
+  timer: ["timer.erase", planTimerErasure],
 };
 
 const MAX_ATTEMPTS = 3;

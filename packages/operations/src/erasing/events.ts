@@ -18,7 +18,7 @@ import type { PlanErasure, SearchStep } from "./place.ts";
 const ROWS_PER_SHARD = 100;
 const COLUMNS = [
   ...["event_id", "status", "recorded_at", "erased_at"],
-  ...["notification", "wrote", "last_error", "source"],
+  ...["notification", "wrote", "timers", "last_error", "source"],
 ];
 
 export const searchEventContent: SearchStep = async (find, cursor, context) => {
@@ -37,11 +37,12 @@ export const searchEventContent: SearchStep = async (find, cursor, context) => {
 };
 
 function findHit(row: InboxRow, find: Find): c.ContentHit | [] {
-  const { event_id, notification, wrote, last_error, source } = row;
+  const { event_id, notification, wrote, timers = [], last_error, source } = row;
   const excerpt = find(
     ...[notification?.body, notification?.subject, last_error, source.group_id, source.caused_by],
     ...Object.entries(notification?.attributes ?? {}).flat(),
     ...wrote.flatMap(({ key }) => Object.values(key).map(String)),
+    ...timers.map((timer) => timer.event_id),
     event_id,
   );
   if (excerpt === undefined) return [];

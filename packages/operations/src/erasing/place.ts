@@ -6,8 +6,8 @@ import type * as c from "../contract.ts";
 import type { Find } from "./find.ts";
 
 // An admin can search all stored content for a value, such as an email address, and erase it. Each
-// place that stores content (events, dead letters, notes, subscribers' inboxes) has one file in
-// this folder, with a `SearchStep` and a `PlanErasure`.
+// place that stores content (events, timers, dead letters, notes, subscribers' inboxes) has one
+// file in this folder, with a `SearchStep` and a `PlanErasure`.
 
 /** Reads a bounded number of rows. @param cursor the `next_cursor` of this place's previous step */
 export type SearchStep = (

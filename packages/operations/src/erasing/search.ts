@@ -9,6 +9,7 @@ import { createValueFinder } from "./find.ts";
 import { searchNotes } from "./notes.ts";
 import type { SearchStep } from "./place.ts";
 import { searchSubscriberItems } from "./subscriber-items.ts";
+import { searchTimers } from "./timers.ts";
 
 /** Open dead letters come before closed ones, so that one which is closed meanwhile is not missed. */
 const STEPS: readonly SearchStep[] = [
@@ -17,6 +18,7 @@ const STEPS: readonly SearchStep[] = [
   ),
   searchEventContent,
   searchNotes,
+  searchTimers,
   // Last, because an inbox that cannot be read ends the search.
   searchSubscriberItems,
 ];
@@ -25,7 +27,7 @@ const Progress = z.object({ step: z.number().int().min(0), cursor: z.string().op
 
 /**
  * One step of a search through all stored content. The cursor does not hold the value. Each inbox
- * row, dead letter and body costs at least one read unit.
+ * row, timer, dead letter and body costs at least one read unit.
  *
  * It can miss a row that is written during the search. It does not find an inbox row that another
  * program wrote, because that is not in the index. `POST /erase` still takes the id of such a row.

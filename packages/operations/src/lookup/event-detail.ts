@@ -17,6 +17,7 @@ import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { readDeadLettersOfEvent } from "../dead-letters/search.ts";
 import { indentJson, readReceipts, readStoredRow } from "../events/events.ts";
+import { readTimersOfEvent } from "../events/timers.ts";
 import { toEvent } from "../events/view.ts";
 
 /**
@@ -57,6 +58,7 @@ export async function viewEvent(
     ...common,
     event: toEvent(row, context.clock()),
     timeline: insertRecording(toRecordingSteps(row), buildOtherSteps(row, entries)),
+    timers: await readTimersOfEvent(row, context),
     source: { message_id: row.source.message_id, trace_id: row.source.trace_id },
     // Saves the reads of business rows that a viewer would not get.
     payload: hasRole(caller, "operator") ? await readPayload(row, current, context) : undefined,

@@ -172,12 +172,20 @@ const FIRST_ROWS_PER_SHARD = 30;
 /** A step starts no further shard after this many hits, or this much text. */
 const STEP_HITS = 200;
 const STEP_CHARACTERS = 8_000_000;
-const SEARCHED_COLUMNS = ["event_id", "notification", "wrote", "wrote_more", "source", "erased_at"];
+const SEARCHED_COLUMNS = [
+  "event_id",
+  "notification",
+  "wrote",
+  "wrote_more",
+  "timers",
+  "source",
+  "erased_at",
+];
 
 /**
  * One step of a search through all inbox rows. An event matches if a term is part of its id, of a
- * value in its notification, of the key of a business row, or of its message group, ignoring case
- * and character width.
+ * value in its notification, of the key of a business row, of the id of one of its timers, or of its
+ * message group, ignoring case and character width.
  */
 export async function searchEvents(
   { text, cursor }: c.SearchStepQuery,
@@ -235,10 +243,18 @@ export async function searchEvents(
 function buildSearchText(id: string, row: InboxRow | undefined): string {
   const { subject = "", body = "", attributes = {} } = row?.notification ?? {};
   const keys = row?.wrote.map(formatBusinessKey) ?? [];
+  const timerIds = row?.timers?.map(({ event_id }) => event_id) ?? [];
   // A trace id is random digits, so some traces would contain any order number by chance. The depth
   // is no content either.
   const { traceparent: _, tracestate: __, [DEPTH_ATTRIBUTE]: ___, ...appAttributes } = attributes;
-  const values = [id, subject, row?.source.group_id, ...Object.values(appAttributes), ...keys];
+  const values = [
+    id,
+    subject,
+    row?.source.group_id,
+    ...Object.values(appAttributes),
+    ...keys,
+    ...timerIds,
+  ];
   return `${foldText(values.join("\n"))}\n${searchableText(body)}`;
 }
 
