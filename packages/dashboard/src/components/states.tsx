@@ -1,4 +1,5 @@
-// The look of each state of an event. Lists, counts, timelines and charts all take it from here.
+// The look of each state of an event or a timer. Lists, counts, timelines and charts all take it
+// from here.
 import type { JSX } from "solid-js";
 import { t } from "../text/text.ts";
 import { Pill, type Tone } from "./pill.tsx";
@@ -21,6 +22,10 @@ export const stateTones = {
   no_notification: "plain",
   undelivered: "warn",
   expired: "idle",
+  scheduled: "calm",
+  late: "warn",
+  fired: "good",
+  erased: "idle",
 } as const satisfies Record<string, Tone>;
 
 export type State = keyof typeof stateTones;

@@ -30,6 +30,7 @@ import { JobsUnderWay } from "../activity/jobs.tsx";
 import { RunAgainDialog } from "../activity/run-again.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
 import { describeDelivery } from "./delivery.ts";
+import { EventTimers } from "./event-timers.tsx";
 import { createDeliveries, Timeline } from "./timeline.tsx";
 import { findUnrecordedState } from "./unrecorded.ts";
 
@@ -250,6 +251,7 @@ function Details(props: {
           {props.children}
         </Panel>
         <EventChain id={props.detail.event_id} />
+        <Show when={props.detail.timers}>{(timers) => <EventTimers timers={timers()} />}</Show>
         <Show when={props.detail.dead_letters.length > 0}>
           <Panel flush title={t().search.deadLetters}>
             <DeadLetterTable letters={props.detail.dead_letters} shownErrors={props.shownErrors} />

@@ -14,6 +14,10 @@ export const words = {
       no_notification: "No notification",
       undelivered: "Undelivered",
       expired: "Expired",
+      scheduled: "Scheduled",
+      late: "Late",
+      fired: "Fired",
+      erased: "Erased",
     },
     plurals: { dead_letter: "Dead letters", duplicate: "Duplicates" },
     sentBy: {

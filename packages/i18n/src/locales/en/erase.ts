@@ -7,6 +7,7 @@ export const actions = {
   "note.erase": "Erased a reason, an error or a guessed id",
   "remembered.erase": "Erased a subscriber's stored result",
   "refusal.erase": "Erased a subscriber's stored refusal",
+  "timer.erase": "Erased a timer",
 };
 
 export const words = {
@@ -30,6 +31,7 @@ export const words = {
       note: "Reason, error or guessed id",
       remembered: "Subscriber's stored result",
       refusal: "Subscriber's stored refusal",
+      timer: "Timer",
     },
     states: {
       finished: "Finished",
@@ -47,7 +49,7 @@ export const words = {
       "This cannot be undone. Erased items can no longer be sent again, redriven or restored. Activity keeps your reason, so do not put personal data in it.",
     consent: (count: string) => `Also give up ${of(count, "unfinished item")}`,
     consentHint:
-      "A pending notification is never published. An open dead letter is never processed. A subscriber that needs its stored result or refusal fails, and you must finish its work by hand.",
+      "A pending notification is never published. A timer never fires. An open dead letter is never processed. A subscriber that needs its stored result or refusal fails, and you must finish its work by hand.",
     consentFirst: "Confirm that you give up the unfinished items.",
     reasonExample: "Erasure request 1042",
     done: (count: string) => `Erased ${of(count, "item")}.`,

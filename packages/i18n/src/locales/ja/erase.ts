@@ -7,6 +7,7 @@ export const actions: typeof english.actions = {
   "note.erase": "理由・エラー・推定 ID を消去",
   "remembered.erase": "サブスクライバーの保存結果を消去",
   "refusal.erase": "サブスクライバーが保存した書き込み拒否を消去",
+  "timer.erase": "タイマーを消去",
 };
 
 export const words: typeof english.words = {
@@ -30,6 +31,7 @@ export const words: typeof english.words = {
       note: "理由・エラー・推定 ID",
       remembered: "サブスクライバーの保存結果",
       refusal: "サブスクライバーが保存した書き込み拒否",
+      timer: "タイマー",
     },
     states: {
       finished: "完了",
@@ -47,7 +49,7 @@ export const words: typeof english.words = {
       "この操作は元に戻せません。消去した項目は再送、再処理、復元ができなくなります。理由は操作履歴に残るため、個人データを書かないでください。",
     consent: (count) => `未完了の ${count} 件も、処理を中止して消去する`,
     consentHint:
-      "未送信の通知は送信されず、未解決のデッドレターは処理されません。保存結果や書き込み拒否の記録を必要とするサブスクライバーは失敗するため、残りの処理は手作業になります。",
+      "未送信の通知は送信されず、タイマーは実行されず、未解決のデッドレターは処理されません。保存結果や書き込み拒否の記録を必要とするサブスクライバーは失敗するため、残りの処理は手作業になります。",
     consentFirst: "未完了の項目の処理を中止することを確認してください。",
     reasonExample: "消去依頼 1042",
     done: (count) => `${count} 件を消去しました。`,

@@ -1,0 +1,28 @@
+import type { Timer } from "@todoke/operations/contract";
+import { Index, type JSX, Show } from "solid-js";
+import { Panel } from "../../components/panel.tsx";
+import { CodeBlock, Id } from "../../components/values.tsx";
+import { TimerTable } from "../../rows/timer-table.tsx";
+import { t } from "../../text/text.ts";
+
+/** The timers that an event has set. Operators also get the messages of those that wait. */
+export function EventTimers(props: { timers: readonly Timer[] }): JSX.Element {
+  const withBody = () => props.timers.filter(({ body }) => body !== undefined);
+  return (
+    <>
+      <Panel flush title={t().timers.title}>
+        <TimerTable timers={props.timers} />
+      </Panel>
+      <Show when={withBody().length > 0}>
+        <details class="panel raw">
+          <summary>{t().timers.bodies}</summary>
+          <Index each={withBody()}>
+            {(timer) => (
+              <CodeBlock label={<Id whole text={timer().event_id} />} text={timer().body ?? ""} />
+            )}
+          </Index>
+        </details>
+      </Show>
+    </>
+  );
+}

@@ -1,0 +1,52 @@
+import type { Timer } from "@todoke/operations/contract";
+import { Index, type JSX, Show } from "solid-js";
+import { StatePill } from "../components/states.tsx";
+import { Table } from "../components/table.tsx";
+import { EventLink, Id, Moment } from "../components/values.tsx";
+import { t } from "../text/text.ts";
+
+/** @param props.withSetter adds a column with the event that has set each timer */
+export function TimerTable(props: { timers: readonly Timer[]; withSetter?: boolean }): JSX.Element {
+  const words = () => t().timers;
+  const columns = () => [
+    words().event,
+    words().state,
+    words().dueAt,
+    words().type,
+    ...(props.withSetter ? [words().setBy] : []),
+  ];
+  return (
+    <Table label={words().title} columns={columns()} texts={columns().length}>
+      <Index each={props.timers}>
+        {(timer) => (
+          <tr>
+            <th scope="row">
+              {/* Before that, the event does not exist. */}
+              <Show
+                when={timer().state === "fired"}
+                fallback={<Id whole text={timer().event_id} />}
+              >
+                <EventLink whole id={timer().event_id} />
+              </Show>
+            </th>
+            <td>
+              <StatePill state={timer().state} />
+            </td>
+            <td>
+              <Moment at={timer().due_at} />{" "}
+              <span class="quiet small">
+                <Moment at={timer().due_at} as="nearly" />
+              </span>
+            </td>
+            <td>{timer().event_type}</td>
+            <Show when={props.withSetter}>
+              <td>
+                <Show when={timer().set_by}>{(id) => <EventLink id={id()} />}</Show>
+              </td>
+            </Show>
+          </tr>
+        )}
+      </Index>
+    </Table>
+  );
+}

@@ -1,0 +1,94 @@
+import { remindersApp } from "@todoke/testing/app/app";
+import { buildReminders } from "@todoke/testing/reminders";
+import axe from "axe-core";
+import type { Page } from "playwright-core";
+import { beforeEach, expect, test } from "vitest";
+import { act, recorded, send, system, useSystem } from "./system.ts";
+import { confirm, heading, type Looks, open, says, updatesTo, useBrowser } from "./visit.ts";
+
+useSystem({ app: remindersApp });
+useBrowser();
+beforeEach(() => system.reset());
+
+const NOTE = "<b>hanako@example.com</b>";
+const main = (page: Page) => page.getByRole("main");
+
+/** It is 12:10 in Tokyo on 20 May. */
+async function setTimers(): Promise<void> {
+  const soon = { id: "soon", at: Date.parse("2026-05-20T13:00:00+09:00") };
+  const later = { id: "later", at: Date.parse("2026-06-20T09:00:00+09:00"), note: NOTE };
+  await send([JSON.stringify(buildReminders("booking-1", later, soon))]);
+  await recorded(1);
+}
+
+test("an open page Sweeper shows the next timers while there are any", async () => {
+  const page = await open("/sweeper");
+  await says(main(page), "Runs");
+  const timers = page.getByRole("group", { name: "Timers" });
+  expect(await timers.count()).toBe(0);
+
+  await setTimers();
+  await updatesTo(timers, /soon Scheduled 13:00:00 in \d+m reminder.due booking-1 later Scheduled/);
+  await says(main(page), "2 in total");
+  await act("POST", "/sandbox/clock", { seconds: 3_600 });
+  await updatesTo(main(page), "1 in total");
+
+  await timers.getByRole("link", { name: "booking-1" }).click();
+  await says(heading(page), "booking-1");
+  await says(timers, /soon Fired .* later Scheduled/);
+  await page.getByText("Timer messages").click();
+  await says(main(page), NOTE);
+  expect(await timers.getByRole("link").allInnerTexts()).toEqual(["soon"]);
+  await recorded(2);
+  await timers.getByRole("link", { name: "soon" }).click();
+  await says(page.locator(".chain"), /booking-1 .* soon/);
+});
+
+test("late timers are a problem on the overview, and are marked on the page Sweeper", async () => {
+  await setTimers();
+  system.faults.add({
+    operation: "SendMessageBatch",
+    caller: "sweeper",
+    fault: { kind: "refuse" },
+  });
+  for (const seconds of [3_600, 301]) {
+    system.moveClock(seconds);
+    await system.sweeper.run();
+  }
+  const page = await open("/");
+  await says(main(page), "The sweeper's task “timers” keeps failing");
+  await page.goto("/sweeper");
+  await says(page.getByRole("group", { name: "Timers" }), /soon Late .* later Scheduled/);
+  system.faults.clear();
+});
+
+test("an admin finds a timer by its payload, and gives it up", async () => {
+  await setTimers();
+  const page = await open("/personal-data");
+  await page.getByLabel("Value", { exact: true }).fill("hanako@example.com");
+  await page.keyboard.press("Enter");
+  await says(main(page), "Search complete");
+  await page.getByRole("checkbox", { name: "Timer later" }).check();
+  await page.getByRole("button", { name: "Erase 1 item" }).click();
+  await page.getByRole("checkbox", { name: /give up 1 unfinished/ }).check();
+  await page.getByLabel(/To confirm, type/).fill("erase 1");
+  await confirm(page, "Request 1042", "Erase 1 item");
+  await says(page.locator("body"), "Erased 1 item.");
+  await page.goto("/events/booking-1");
+  await says(page.getByRole("group", { name: "Timers" }), "later Erased");
+  await says(main(page), "Erased a timer");
+});
+
+test.for<Looks>([{ width: 1_440 }, { width: 390, theme: "dark", language: "ja" }])(
+  "the timers fit, and axe finds nothing: %o",
+  async (looks) => {
+    await setTimers();
+    for (const path of ["/sweeper", "/events/booking-1"]) {
+      const page = await open(path, looks);
+      await says(main(page), "reminder.due");
+      expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(looks.width);
+      await page.evaluate(axe.source);
+      expect(await page.evaluate('axe.run("main").then((all) => all.violations)')).toEqual([]);
+    }
+  },
+);
