@@ -4,6 +4,7 @@
 import { scanWaitingEvents } from "../system/ledger.ts";
 import type { System } from "../system/system.ts";
 import { print } from "./terminal.ts";
+import { listTimerTimes } from "./timers.ts";
 
 /** A shorter delay ends before moving the clock would have an effect. */
 const MIN_SKIP_SECONDS = 2;
@@ -16,17 +17,26 @@ export function secondsToNextDelayed(systems: readonly System[]): number {
   return end === Infinity ? 0 : Math.max(0, Math.floor((end - Date.now()) / 1_000));
 }
 
-/** Moves the clock to the earliest delayed event, if no component has any other work. */
-export async function skipDelay({ components, moveClock }: System): Promise<void> {
+/**
+ * Moves the clock to the earliest delayed event, if no component has any other work. It stops at a
+ * timer that is due before that, so that the two keep their order too.
+ */
+export async function skipDelay({ components, clock, moveClock }: System): Promise<void> {
   const canSkip = () =>
     components.every(isIdle) && secondsToNextDelayed(components) >= MIN_SKIP_SECONDS;
   if (!canSkip()) return;
   // The subscriber of a pending event may still send the event that must come first.
   const waiting = await Promise.all(components.map(scanWaitingEvents));
   if (waiting.some((events) => [...events.values()].includes("pending"))) return;
-  // The sweeper may have published a pending event during that read.
+  const [nextTimerAt] = await listTimerTimes(components);
+  // The sweeper may have published a pending event or sent a timer during those reads.
   if (!canSkip()) return;
-  const seconds = secondsToNextDelayed(components);
+  const toTimer = nextTimerAt
+    ? Math.ceil((Date.parse(nextTimerAt) - clock.now()) / 1_000)
+    : Infinity;
+  // The sweeper's next run sends a timer that is due.
+  if (toTimer <= 0) return;
+  const seconds = Math.min(secondsToNextDelayed(components), toTimer);
   print(`Only delayed events remain, so the local clock moves ahead by ${seconds} s.`);
   moveClock(seconds);
 }

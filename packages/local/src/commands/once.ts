@@ -23,6 +23,7 @@ import type { Flags } from "./flags.ts";
 import { readInput } from "./input.ts";
 import { addAccounts, formatCount, type Summary, sum } from "./summary.ts";
 import { type Progress, print } from "./terminal.ts";
+import { listTimerTimes, sweepDueTimers } from "./timers.ts";
 
 const DEMO_MESSAGES = 100;
 
@@ -65,9 +66,10 @@ export async function runOnce(
   progress: Progress,
 ): Promise<Summary> {
   const systems = target.components;
-  const undeliveredBefore = await Promise.all(systems.map(countUndelivered));
-  const started = performance.now();
   const parts = systems.map((system) => ({ system, ledger: startLedger(system) }));
+  const undeliveredBefore = await Promise.all(systems.map(countUndelivered));
+  for (const { sweeper } of systems) sweeper.setScheduled(true);
+  const started = performance.now();
 
   const refusedCalls = snsDownSeconds > 0 ? Infinity : 0;
   const outages = systems.map(({ faults }) =>
@@ -99,17 +101,19 @@ export async function runOnce(
     system.faults.clear();
     await redriveCrashed(system, progress);
   }
-  await waitUntilQuiet(target, watch);
-  // When Lambda stops a chain of events as a loop, SQS only moves the message to the dead-letter
-  // queue. The sweeper stores it as a dead letter.
-  for (const { hasStoppedChain, sweeper } of systems) if (hasStoppedChain()) await sweeper.run();
+  await finishWithTimers(target, watch);
   const seconds = Math.round((performance.now() - started) / 10) / 100;
   const countsOfParts = await Promise.all(parts.map(({ ledger }) => ledger.close()));
+  const timerTimes = await listTimerTimes(systems);
+  const [nextTimerAt] = timerTimes;
+  for (const { sweeper } of systems) sweeper.setScheduled(true);
   const { configurationError } = target.settings.app;
   return {
     sent: messagesWithCopies.length,
     ...addAccounts(countsOfParts),
     undelivered: sum(await Promise.all(systems.map(countUndelivered))) - sum(undeliveredBefore),
+    timersWaiting: timerTimes.length,
+    ...(nextTimerAt !== undefined && { nextTimerAt }),
     crashes: sum(systems.map(({ killed }) => killed)),
     awsCalls: target.gateway.counts(isConsumer),
     seconds,
@@ -192,6 +196,33 @@ async function waitForConsumer(
     await skipDelay(system);
     watch.progress(describeQueues(watch));
     await wait(50);
+  }
+}
+
+/** A due event can set a timer that is due at once, and nothing else ends such a loop. */
+const MAX_TIMER_ROUNDS = 100;
+
+/**
+ * Waits until the system is quiet, and no timer is due. It returns with the sweepers' schedules
+ * turned off: an event that one sent while the results are counted would look lost.
+ */
+async function finishWithTimers(target: System, watch: Watch): Promise<void> {
+  const systems = target.components;
+  const countSent = () => sum(watch.parts.map(({ ledger }) => ledger.sentByTimers));
+  for (let round = 1; ; round++) {
+    await waitUntilQuiet(target, watch);
+    const sentBefore = countSent();
+    for (const { sweeper } of systems) sweeper.setScheduled(false);
+    await Promise.all(systems.map(({ sweeper }) => sweeper.idle()));
+    if (round <= MAX_TIMER_ROUNDS) {
+      // When Lambda stops a chain of events as a loop, SQS only moves the message to the
+      // dead-letter queue. The sweeper stores it as a dead letter.
+      for (const { hasStoppedChain, sweeper } of systems)
+        if (hasStoppedChain()) await sweeper.run();
+      await sweepDueTimers(systems);
+    }
+    if (countSent() === sentBefore) return;
+    for (const { sweeper } of systems) sweeper.setScheduled(true);
   }
 }
 

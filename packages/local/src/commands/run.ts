@@ -181,6 +181,7 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
     quickRetries: !flags.once,
     redeliverySeconds: 1,
     sweepIntervalSeconds: flags.once ? 3 : 30,
+    holdsSweeper: flags.once,
     watch: !flags.once,
     onProblem(problem, error) {
       // The signal that ends the run also reaches child processes, whose errors then mean nothing.

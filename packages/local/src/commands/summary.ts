@@ -8,6 +8,10 @@ export interface Summary extends Account {
   readonly sent: number;
   /** Notifications on which a subscriber used up its attempts. */
   readonly undelivered: number;
+  /** Timers that are not sent yet, also those of earlier runs. */
+  readonly timersWaiting: number;
+  /** When the first of them is due, in ISO 8601. */
+  readonly nextTimerAt?: string;
   /** Consumer processes killed. */
   readonly crashes: number;
   /** The consumer's calls by operation, without receiving and deleting, which Lambda does. */
@@ -36,6 +40,7 @@ export function addAccounts(accounts: readonly Account[]): Account {
     announcements: total("announcements"),
     withoutNotification: total("withoutNotification"),
     sentBySubscribers: total("sentBySubscribers"),
+    sentByTimers: total("sentByTimers"),
     handled: total("handled"),
     handledTwice: total("handledTwice"),
     subscribers: Object.assign({}, ...accounts.map((account) => account.subscribers)),
@@ -66,6 +71,7 @@ export function formatSummary(summary: Summary, logFile: string, command: string
   const { sent, recorded, writtenTwice, announced, announcements, handled, handledTwice } = summary;
   const { pending, parked, skipped, superseded, ignored, letters, redriven, crashes } = summary;
   const { withoutNotification, sentBySubscribers, undelivered, rolledBack } = summary;
+  const { sentByTimers, timersWaiting, nextTimerAt } = summary;
   const subscribers = Object.entries(summary.subscribers);
   const formatExtra = (count: number, label: string) => (count > 0 ? `; ${count} ${label}` : "");
   const formatCounts = (counts: Readonly<Record<string, number>>) =>
@@ -89,6 +95,10 @@ export function formatSummary(summary: Summary, logFile: string, command: string
       "undelivered",
       `${formatCount(undelivered, "notification")}, after a subscriber's last attempt or GiveUp`,
     ],
+    sentByTimers + timersWaiting > 0 && [
+      "timers",
+      `${sentByTimers} sent, ${timersWaiting} waiting${nextTimerAt ? `; the next is due at ${nextTimerAt}` : ""}`,
+    ],
     pending + parked > 0 && ["not published", `${pending} pending, ${parked} stopped`],
     skipped > 0 && ["duplicates", `${skipped} skipped`],
     superseded > 0 && ["superseded", `${formatCount(superseded, "event")}, by newer ones`],
@@ -103,7 +113,7 @@ export function formatSummary(summary: Summary, logFile: string, command: string
     crashes > 0 && ["crashes", `${formatCount(crashes, "process", "processes")} killed`],
     calls > 0 && [
       "AWS calls",
-      `${formatCounts(summary.awsCalls)}; ${(calls / (sent + sentBySubscribers)).toFixed(2)} per message`,
+      `${formatCounts(summary.awsCalls)}; ${(calls / (sent + sentBySubscribers + sentByTimers)).toFixed(2)} per message`,
     ],
     ["time", `${summary.seconds} s`],
   ]);

@@ -22,8 +22,9 @@ export function startSweeper(sweepIntervalSeconds: number, options: Omit<PoolOpt
   };
   // A tick is skipped during a run: on a busy machine, runs would pile up and block a reset.
   let isTicking = false;
+  let isScheduled = true;
   const tick = async () => {
-    if (isTicking) return;
+    if (isTicking || !isScheduled) return;
     isTicking = true;
     await run().catch(() => {});
     isTicking = false;
@@ -41,6 +42,10 @@ export function startSweeper(sweepIntervalSeconds: number, options: Omit<PoolOpt
     /** Resolves when no run is in progress. */
     idle: async () => {
       await current;
+    },
+    /** Turns the schedule off or on. `run` still works. */
+    setScheduled: (isOn: boolean) => {
+      isScheduled = isOn;
     },
     stop: async () => {
       clearInterval(timer);

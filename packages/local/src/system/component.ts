@@ -52,6 +52,11 @@ export interface ComponentSettings extends Pauses {
   /** Idle processes keep running, as on Lambda. That costs memory, and saves tests many starts. @default false */
   readonly staysWarm?: boolean;
   readonly sweepIntervalSeconds: number;
+  /**
+   * The sweeper does not run until `setScheduled` turns it on. So `--once` can count all timers that
+   * it sends. @default false
+   */
+  readonly holdsSweeper?: boolean;
   /** Receives the differences between handlers and definitions. */
   readonly onMismatch?: (line: string) => void;
   /** Receives lines for the user's terminal. */
@@ -293,9 +298,9 @@ async function startFunctions(
   deployed.push({ name: "sweeper", timeoutSeconds, pool: sweeper.pool });
   // The sweeper turns the messages of these two queues into rows. Until then the dashboard would
   // not show them.
-  if ([messaging.deadLetters, messaging.undelivered].some((queue) => messaging.oldestIn(queue))) {
-    await sweeper.run();
-  }
+  const queuesToImport = [messaging.deadLetters, messaging.undelivered];
+  if (settings.holdsSweeper) sweeper.setScheduled(false);
+  else if (queuesToImport.some((queue) => messaging.oldestIn(queue))) await sweeper.run();
   return {
     consumer,
     /** By name. */

@@ -104,6 +104,7 @@ test("the ledger finds a second write, lost messages, a lost dead letter and a p
       ...(await ledger.close()),
       sent: 1,
       undelivered: 0,
+      timersWaiting: 0,
       crashes: 0,
       awsCalls: {},
       seconds: 1,
