@@ -1,4 +1,4 @@
-// Deploys the configurations of the recipes for timers, schedules and a company's login.
+// Deploys the configurations of the recipes for schedules and a company's login.
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
@@ -20,9 +20,7 @@ let resources: readonly Resource[];
 beforeAll(async () => {
   await installInto(app);
   // No function runs here, and an empty one is bundled faster.
-  for (const name of ["consumer", "bookings", "timers"]) {
-    writeInto(app, `src/${name}.ts`, "export const handler = async () => ({});");
-  }
+  writeInto(app, "src/consumer.ts", "export const handler = async () => ({});");
   writeInto(
     app,
     "sst.config.ts",
@@ -30,7 +28,6 @@ beforeAll(async () => {
       app: () => ({ name: "shop", home: "aws", providers: { aws: { region: "ap-northeast-1" } } }),
       async run() {
         const { Todoke } = await import("todoke/sst");
-        ${block("recipes/timers.md", "const bookings")}
         ${block("recipes/company-login.md", "const users").replace("new Todoke", "const invoices = $&")}
         ${block("recipes/schedules.md", "const role")}
       },
@@ -48,24 +45,6 @@ afterAll(async () => {
 
 const lambda = (name: string) => find(resources, "lambda/function:Function", `${name}Function`);
 const schedule = (name: string) => find(resources, "scheduler/schedule:Schedule", name).inputs;
-
-test("the timers' cron runs each minute, may send, and has an alarm that also sees no runs", () => {
-  const { outputs } = lambda("SendTimers");
-  expect(schedule("EveryMinuteSchedule")).toMatchObject({
-    scheduleExpression: "rate(1 minute)",
-    target: { arn: outputs.arn },
-  });
-  const { inlinePolicies } = find(resources, "iam/role:Role", "SendTimersRole").inputs;
-  expect(inlinePolicies[0].policy).toMatch(/sqs:SendMessage.*EventsQueue.*dynamodb:.*TimersTable/);
-  const alarm = (name: string) =>
-    find(resources, "cloudwatch/metricAlarm:MetricAlarm", name).inputs;
-  expect(alarm("TimersFailing")).toMatchObject({
-    dimensions: { FunctionName: outputs.name },
-    treatMissingData: "breaching",
-    alarmActions: alarm("EventsSweeperMissedAlarm").alarmActions,
-    okActions: alarm("EventsSweeperMissedAlarm").alarmActions,
-  });
-});
 
 test("the nightly schedule may send to the event queue", () => {
   const { arn } = find(resources, "sqs/queue:Queue", "InvoicesQueueQueue").outputs;

@@ -1,202 +1,261 @@
-// Runs the code of docs/recipes/timers.md from the installed package. The crons are real processes.
+// Runs the code of docs/timers.md from the installed package, and the switch from the recipe of 0.8.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { createClients } from "@todoke/local/base/clients";
+import { findFreePort } from "@todoke/testing/free-port";
 import { block, writeInto } from "@todoke/testing/manual";
+import { startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
 import { shell } from "@todoke/testing/shell";
 import { createDirectRows } from "@todoke/testing/world";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Running, startTodoke, todoke } from "./command.ts";
 import { checkTypes, installInto } from "./install.ts";
 
-const PAGE = "recipes/timers.md";
+const PAGE = "timers.md";
 const app = mkdtempSync(join(tmpdir(), "todoke-timers-"));
 const patiently = { timeout: 120_000, interval: 300 };
+const HOUR = 3_600_000;
 
-const PRODUCER = `import { readFileSync } from "node:fs";
-import { send } from "todoke/send";
-import { reminderSet } from "./src/bookings.ts";
-await send(reminderSet, JSON.parse(readFileSync("changes.json", "utf8")));`;
+/** An app that still sets timers with the copied file, for a type that also has new timers. */
+const OLD_HOLDS = `import { defineEvent } from "todoke";
+import * as z from "zod";
+import { Hold, holdExpired } from "./holds.ts";
+import { timer } from "./timers.ts";
+export const oldHoldPlaced = defineEvent({
+  type: "hold.placed.old",
+  schema: z.object({ id: z.string(), until: z.string() }),
+  eventId: ({ id, until }) => \`placed/\${id}/\${until}\`,
+  write: ({ id, until }) => [Hold.create({ id, until }), timer(new Date(until), holdExpired, { id, until })],
+});`;
 
-/** One run of the cron. With the arguments `Delete 3`, it dies just before its third delete. */
-const CRON = `import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { SQSClient } from "@aws-sdk/client-sqs";
-import { sendDueTimers } from "./src/timers.ts";
-const [now, fatalCommand, fatalNumber] = process.argv.slice(2);
-let count = 0;
-for (const { prototype } of [DynamoDBClient, SQSClient]) {
-  const { send } = prototype;
-  prototype.send = function (command, ...rest) {
-    if (command.constructor.name.startsWith(fatalCommand) && ++count === Number(fatalNumber)) {
-      console.log("killed");
-      process.kill(process.pid, "SIGKILL");
-    }
-    return send.call(this, command, ...rest);
-  };
-}
-await sendDueTimers(new Date(now));`;
+/** The events that the page describes in words. */
+const CONSUMER = `import { createConsumer, defineEvent, timer } from "todoke";
+import * as z from "zod";
+import { bookingScheduled, reminderDue } from "./bookings.ts";
+import { Hold, holdExpired, holdPlaced } from "./holds.ts";
+import { oldHoldPlaced } from "./old-holds.ts";
+import { planStarted, renewalDue, renewalPlanned } from "./renewals.ts";
+const holdPaid = defineEvent({
+  type: "hold.paid",
+  schema: z.object({ id: z.string() }),
+  eventId: ({ id }) => \`paid/\${id}\`,
+  write: ({ id }) => [Hold.delete({ id })],
+});
+const holdMoved = defineEvent({
+  type: "hold.moved",
+  schema: z.object({ id: z.string(), until: z.string() }),
+  eventId: ({ id, until }) => \`moved/\${id}/\${until}\`,
+  write: ({ id, until }) => [Hold.patch({ id }).set({ until }), timer(new Date(until), holdExpired, { id, until })],
+});
+export const handler = createConsumer({
+  events: [holdPlaced, holdExpired, holdPaid, holdMoved, oldHoldPlaced, bookingScheduled, reminderDue, planStarted, renewalDue, renewalPlanned],
+});`;
 
+const buildConfiguration = (postgresPort: string) => `export default $config({
+  app: () => ({ name: "shop", home: "aws" }),
+  async run() {
+    const { Todoke } = await import("todoke/sst");
+    const byKey = { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } };
+    const tables = [
+      new sst.aws.Dynamo("Shop", byKey),
+      new sst.aws.Dynamo("Bookings", byKey),
+      new sst.aws.Dynamo("Timers", { fields: { pk: "string", sk: "string" }, primaryIndex: { hashKey: "pk", rangeKey: "sk" } }),
+    ];
+    const dev = { host: "127.0.0.1", port: ${postgresPort}, username: "postgres", password: "postgres", database: "postgres" };
+    const database = new sst.aws.Postgres("Database", { vpc: new sst.aws.Vpc("Vpc"), dev });
+    const events = new Todoke("Events", { consumer: { handler: "src/consumer.handler", link: [database] }, tables });
+    events.subscribe("Planner", { handler: "src/renewals.planner", link: [database] });
+  },
+});`;
+
+let postgres: TestPostgres;
 let system: Running;
 let clients: ReturnType<typeof createClients>;
+let api: string;
 
 beforeAll(async () => {
-  await installInto(app, ["@types/node"]);
-  for (const file of ["src/timers.ts", "src/bookings.ts"]) {
+  await installInto(app, ["vitest", "pg", "@types/pg", "@types/node"]);
+  postgres = await startPostgres();
+  await postgres.query(block(PAGE, "create table plans"));
+  for (const file of ["src/holds.ts", "src/holds.test.ts", "src/bookings.ts", "src/renewals.ts"]) {
     writeInto(app, file, block(PAGE, `// ${file}`));
   }
-  writeInto(app, "produce.js", PRODUCER);
-  writeInto(app, "cron.js", CRON);
-  writeInto(
-    app,
-    "sst.config.ts",
-    `export default $config({
-      app: () => ({ name: "shop", home: "aws" }),
-      async run() {
-        const { Todoke } = await import("todoke/sst");
-        ${block(PAGE, "const bookings")}
-      },
-    });`,
-  );
-  system = await startTodoke(app, "--fresh --crash 0.2");
+  const copied = join(import.meta.dirname, "released/0.8/frozen/app/src/timers.ts");
+  writeInto(app, "src/timers.ts", readFileSync(copied, "utf8"));
+  writeInto(app, "src/old-holds.ts", OLD_HOLDS);
+  writeInto(app, "src/consumer.ts", CONSUMER);
+  writeInto(app, "sst.config.ts", buildConfiguration(new URL(postgres.url).port));
+  const port = await findFreePort();
+  api = `http://127.0.0.1:${port}/api/v1`;
+  system = await startTodoke(app, `--fresh --dashboard-port ${port}`);
   clients = createClients(`http://127.0.0.1:${system.port}`);
 });
 afterAll(async () => {
   clients?.dynamodb.destroy();
   await system?.stop();
+  await postgres?.stop();
   rmSync(app, { recursive: true, force: true });
 });
 
-const rowsOf = (table: string) => createDirectRows(clients.dynamodb).all(table);
-const runCron = (now: string, killBefore = "Nothing 0") =>
-  todoke(app, `exec -- node cron.js ${now} ${killBefore}`).ended;
+async function post(path: string, body: object) {
+  const headers = { "content-type": "application/json" };
+  const response = await fetch(api + path, { method: "POST", headers, body: JSON.stringify(body) });
+  expect(response.status, await response.text()).toBe(200);
+}
 
-const change = (bookingId: string, revision: number, remindAt: string | null) => ({
-  bookingId,
-  revision,
-  remindAt,
-});
+const rowsOf = (table: string) => createDirectRows(clients.dynamodb).all(table);
 
 const readLines = (file: string) =>
   readFileSync(join(app, ".todoke/state", file), "utf8")
     .split("\n")
     .filter((line) => line.startsWith("{"))
     .map((line) => JSON.parse(line));
-const outcomesOf = (eventId: string): string[] =>
-  readLines("functions.log").flatMap((line) => (line.event_id === eventId ? line.outcome : []));
 
-/** Sends each change twice, and waits until it is applied or superseded. */
-async function apply(...changes: ReturnType<typeof change>[]) {
-  writeInto(app, "changes.json", JSON.stringify([...changes, ...changes]));
-  const { status, output } = await todoke(app, "exec -- node produce.js").ended;
-  expect(status, output).toBe(0);
-  await waitForReceipts(changes.map((sent) => `set/${sent.bookingId}/${sent.revision}`));
+const isFinished = (eventId: string) =>
+  readLines("functions.log").some(
+    ({ service, event_id, outcome }) =>
+      service === "consumer" && event_id === eventId && outcome !== "given-back",
+  );
+const waitFor = (...ids: string[]) =>
+  expect.poll(() => ids.filter((id) => !isFinished(id)), patiently).toEqual([]);
+
+/** Sends the event twice, and waits for it. */
+async function apply(eventId: string, type: string, data: object) {
+  const body = JSON.stringify({ type, data });
+  await post("/sandbox/messages", { messages: [body, body] });
+  await waitFor(eventId);
 }
 
-async function waitForReceipts(ids: readonly string[]) {
-  const isDone = async () => {
-    const rows = new Map((await rowsOf("ProcessedEvents")).map((row) => [row.event_id, row]));
-    return ids.filter(
-      (id) => rows.get(id)?.status !== "sent" && !outcomesOf(id).includes("superseded"),
-    );
-  };
-  await expect.poll(isDone, patiently).toEqual([]);
+let hoursAhead = 0;
+const startedAt = Date.now();
+const inHours = (hours: number) => new Date(startedAt + (hoursAhead + hours) * HOUR).toISOString();
+async function advance(hours: number) {
+  hoursAhead += hours;
+  await post("/sandbox/clock", { seconds: hours * 3_600 });
 }
 
-const readNotifications = () =>
-  readLines("announcements.jsonl").map((line) => JSON.parse(line.Message));
-
-/** The ids of the published reminders. A subscriber skips the copies of one id. */
-const remindersOf = (prefix: string) =>
-  [...new Set(readNotifications().map((notification) => notification.event_id))]
-    .filter((id) => id.startsWith(`reminder/${prefix}`))
+/** The events that begin like this and have a notification. */
+const listNotified = async (prefix: string) =>
+  (await rowsOf("ProcessedEvents"))
+    .filter((row) => row.notification && String(row.event_id).startsWith(prefix))
+    .map(({ event_id }) => event_id)
     .sort();
 
-test("two crons at once, killed between send and delete, give each booking one reminder", async () => {
-  const ids = Array.from({ length: 30 }, (_, index) => `many-${index + 10}`);
-  await apply(...ids.map((id) => change(id, 1, "2029-01-01T00:00:00Z")));
-  expect(await rowsOf("Timers")).toHaveLength(30);
+test("a hold expires at its last time, not after its payment, and again when it is placed again", async () => {
+  const [first, second] = [inHours(1), inHours(3)];
+  for (const id of ["kept", "paid", "moved"])
+    await apply(`placed/${id}/${first}`, "hold.placed", { id, until: first });
+  await apply("paid/paid", "hold.paid", { id: "paid" });
+  await apply(`moved/moved/${second}`, "hold.moved", { id: "moved", until: second });
 
-  const now = "2029-01-01T00:01:00Z";
-  // Alone, because a second cron would send a timer that this one has deleted too early.
-  expect((await runCron(now, "SendMessage 2")).stdout).toBe("killed\n");
-  const killed = await Promise.all([runCron(now, "Delete 3"), runCron(now, "Delete 7")]);
-  expect(killed.map(({ stdout }) => stdout)).toEqual(["killed\n", "killed\n"]);
-  expect((await rowsOf("Timers")).length).toBeGreaterThanOrEqual(21);
-  expect(await Promise.all([runCron(now), runCron(now)])).toMatchObject([
-    { status: 0 },
-    { status: 0 },
-  ]);
+  await advance(2);
+  await waitFor(...["kept", "paid", "moved"].map((id) => `expired/${id}/${first}`));
+  expect(await listNotified("expired/")).toEqual([`expired/kept/${first}`]);
+  expect(await rowsOf("Shop")).toMatchObject([{ id: "moved" }]);
 
-  const reminders = ids.map((id) => `reminder/${id}/1`);
-  await waitForReceipts(reminders);
-  expect(remindersOf("many")).toEqual(reminders);
-  expect(await rowsOf("Timers")).toEqual([]);
-  await expect.poll(() => reminders.flatMap(outcomesOf), patiently).toContain("skipped");
+  await apply(`placed/kept/${second}`, "hold.placed", { id: "kept", until: second });
+  await advance(2);
+  await waitFor(`expired/kept/${second}`, `expired/moved/${second}`);
+  expect(await listNotified("expired/")).toHaveLength(3);
+  expect(await rowsOf("Shop")).toEqual([]);
 });
 
-test("a reminder comes at its last time, and not after a cancellation", async () => {
-  const first = "2030-04-01T09:00:00+09:00";
-  // The page's command runs at this very time.
-  const second = "2030-04-02T00:00:00Z";
-  await apply(
-    ...["kept", "moved", "cancelled"].map((id) => change(`one-${id}`, 1, first)),
-    change("one-reordered", 2, second),
-    change("one-later", 1, "2030-04-02T00:00:00.001Z"),
-  );
-  await apply(
-    change("one-moved", 2, second),
-    change("one-cancelled", 2, null),
-    change("one-reordered", 1, first),
-  );
+test("a booking gets the reminders of its last revision, unless they are too late", async () => {
+  const schedule = (id: string, revision: number, startsAt: string | null) =>
+    apply(`scheduled/${id}/${revision}`, "booking.scheduled", { id, revision, startsAt });
+  const [dayBefore, hourBefore, startsAt] = [inHours(1), inHours(24), inHours(25)];
+  const tooLate = `reminder/soon/1/${inHours(-22)}`;
+  for (const id of ["kept", "moved", "cancelled"]) await schedule(id, 1, startsAt);
+  await schedule("moved", 2, inHours(100));
+  await schedule("cancelled", 2, null);
+  await schedule("reordered", 2, null);
+  await schedule("reordered", 1, startsAt);
+  await schedule("soon", 1, inHours(2));
 
-  expect(await runCron("2030-03-31T23:59:59.999Z")).toMatchObject({ status: 0 });
-  expect(await rowsOf("Timers")).toHaveLength(6);
-  await runCron("2030-04-01T00:00:00Z");
-  await waitForReceipts(["kept", "moved", "cancelled"].map((id) => `reminder/one-${id}/1`));
-  expect(remindersOf("one")).toEqual(["reminder/one-kept/1"]);
-
-  await shell(app, block(PAGE, "npx todoke exec"));
-  await waitForReceipts(["reminder/one-moved/2", "reminder/one-reordered/2"]);
-  expect(remindersOf("one")).toEqual([
-    "reminder/one-kept/1",
-    "reminder/one-moved/2",
-    "reminder/one-reordered/2",
+  const dueAt = (at: string) =>
+    ["kept", "moved", "cancelled"].map((id) => `reminder/${id}/1/${at}`);
+  await advance(1);
+  await waitFor(...dueAt(dayBefore), tooLate, `reminder/soon/1/${dayBefore}`);
+  await advance(23);
+  await waitFor(...dueAt(hourBefore));
+  expect(await listNotified("reminder/")).toEqual([
+    `reminder/kept/1/${dayBefore}`,
+    `reminder/kept/1/${hourBefore}`,
+    `reminder/soon/1/${dayBefore}`,
   ]);
-  expect(readNotifications()).toContainEqual(
-    expect.objectContaining({ booking_id: "one-moved", revision: 2 }),
-  );
-  expect(await rowsOf("Timers")).toMatchObject([{ at: "2030-04-02T00:00:00.001Z" }]);
 });
 
-test("bad timers block no other, even if they fill a page, and the run fails at its end", async () => {
-  const [good] = await rowsOf("Timers");
-  const at = "2020-01-01T00:00:00.000Z";
-  // A query returns at most 1 MB.
-  for (const id of ["a", "b", "c", "d", "e"]) {
-    const row = { ...good, sk: `$timer_1#at_${at}#id_${id}`, at, id, json: "{".repeat(300_000) };
-    const Item = Object.fromEntries(Object.entries(row).map(([name, S]) => [name, { S: `${S}` }]));
-    await clients.dynamodb.send(new PutItemCommand({ TableName: "Timers", Item }));
+test("a plan in Postgres renews each month, until it is no longer active", async () => {
+  const readRenewal = async () => {
+    const [plan] = await postgres.query("select renews_at from plans");
+    return new Date(plan?.renews_at as Date).toISOString();
+  };
+  const first = inHours(1);
+  await apply(`started/C-7/${first}`, "plan.started", { customer: "C-7", at: first });
+  const times = [first];
+  for (const hours of [2, 31 * 24]) {
+    await advance(hours);
+    await waitFor(`renewal/C-7/${times.at(-1)}`);
+    times.push(await readRenewal());
+    await waitFor(`planned/C-7/${times.at(-1)}`);
   }
-  const { status, output } = await runCron("2031-01-01T00:00:00Z");
-  expect(output).toContain(`The timer e for ${at} has failed`);
-  expect(output).toContain("Failed timers: 5");
-  expect(status).toBe(1);
-  await waitForReceipts(["reminder/one-later/1"]);
-  expect(remindersOf("one-later")).toEqual(["reminder/one-later/1"]);
-  expect(await rowsOf("Timers")).toHaveLength(5);
+  await postgres.query("update plans set active = false");
+  await advance(31 * 24);
+  await waitFor(`renewal/C-7/${times[2]}`);
+  expect(new Set(times).size).toBe(3);
+  expect(await readRenewal()).toBe(times[2]);
+  expect(await (await fetch(`${api}/sweeper/timers`)).json()).toMatchObject({ items: [] });
 });
 
-test("the code gives no warning, and the compiler checks a timer's payload", async () => {
-  expect(readLines("functions.log").filter((line) => line.warning_code)).toEqual([]);
+test("after the switch from the copied recipe, its cron still sends the old timers", async () => {
+  const until = inHours(1);
+  await apply(`placed/old/${until}`, "hold.placed.old", { id: "old", until });
+  await apply(`placed/new/${until}`, "hold.placed", { id: "new", until });
+  await advance(2);
+  await waitFor(`expired/new/${until}`);
+  expect(await rowsOf("Timers")).toHaveLength(1);
+
+  const cron = `import { sendDueTimers } from "./src/timers.ts"; await sendDueTimers(new Date("${until}"));`;
+  writeInto(app, "cron.js", cron);
+  const { status, output } = await todoke(app, "exec -- node cron.js").ended;
+  expect(status, output).toBe(0);
+  await waitFor(`expired/old/${until}`);
+  expect([await rowsOf("Timers"), await rowsOf("Shop")]).toEqual([[], []]);
+});
+
+test("the code gives no warning and no dead letter, and the page's test passes", async () => {
+  const lines = readLines("functions.log");
+  expect(lines.filter((line) => line.warning_code || line.outcome === "dead-lettered")).toEqual([]);
+  const vitest = `"${process.execPath}" node_modules/vitest/vitest.mjs run --dir src`;
+  expect(await shell(app, `${vitest} --testTimeout=60000`)).toMatch(/1 passed/);
+});
+
+test("the compiler checks a timer's payload, and knows the result of a transaction beside it", async () => {
   writeInto(
     app,
-    "src/wrong.ts",
-    `import { reminderDue } from "./bookings.ts";
-    import { timer } from "./timers.ts";
+    "src/typed.ts",
+    `import type { Pool } from "pg";
+    import { defineEvent, timer } from "todoke";
+    import { transaction } from "todoke/pg";
+    import * as z from "zod";
+    import { holdExpired } from "./holds.ts";
+    declare const pool: Pool;
     // @ts-expect-error
-    timer(new Date(), reminderDue, { bookingId: "B-1" });`,
+    timer(new Date(), holdExpired, { id: "H-1" });
+    const shape = { type: "tick", schema: z.object({ n: z.number() }), eventId: ({ n }: { n: number }) => n };
+    // @ts-expect-error
+    timer(new Date(), shape, { n: "1" });
+    export const next = (n: number) => timer(new Date(), shape, { n });
+    export const tick = defineEvent({
+      ...shape,
+      write: ({ n }) => [...transaction(pool, async () => ({ yen: 5 })), next(n + 1)],
+      notifyAfter(result) {
+        // @ts-expect-error
+        result.dollars;
+        return { body: { yen: result.yen } };
+      },
+    });`,
   );
-  await checkTypes(app, { target: "esnext", types: ["node"] });
+  await checkTypes(app, { target: "esnext", types: ["node"], declaration: true });
 });

@@ -14,7 +14,7 @@ import { read } from "./page.ts";
 
 /** Apps only pass these on, or their fields are those of DynamoDB, SST or a Postgres client. */
 const OPAQUE =
-  /^(AppClient|EventType|BusinessWrite|TransactItem|SqlTransaction|SenderDatabase|Table|TableInput|Drizzle|DrizzleTransaction|Prisma|PgTableWithColumns)$/;
+  /^(AppClient|EventType|BusinessWrite|TimerWrite|TransactItem|SqlTransaction|SenderDatabase|Table|TableInput|Drizzle|DrizzleTransaction|Prisma|PgTableWithColumns)$/;
 
 /** Fields that ElectroDB and Pulumi define. Todoke's types only repeat them. */
 const FOREIGN_FIELDS = ["commit", "__pulumiType"];
