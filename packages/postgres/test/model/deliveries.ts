@@ -2,11 +2,13 @@
 import { randomUUID } from "node:crypto";
 import { RetryAfter } from "@todoke/core";
 import type { BatchResult } from "@todoke/core/consumer/result";
+import { isTimerKey } from "@todoke/core/inbox/timer";
 import { type Stamp, withStamp } from "@todoke/core/messages/stamp";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { now } from "@todoke/testing/domain";
 import { createQueueRecord } from "@todoke/testing/queue-record";
+import type { Row } from "@todoke/testing/world";
 import type pg from "pg";
 import { expect } from "vitest";
 import { database } from "../../src/pg.ts";
@@ -14,7 +16,7 @@ import { createSenderTransaction } from "../../src/sender.ts";
 import type { SqlWorld } from "../world.ts";
 import { type Faults, injectFaults, type Transaction, withSqlFault } from "./faults.ts";
 import type { Event, State } from "./model.ts";
-import { purses } from "./purses.ts";
+import { DAY_MILLISECONDS, DAY_ZERO, purses } from "./purses.ts";
 
 export interface Message {
   /** Several events are sent as an array. */
@@ -60,6 +62,7 @@ export async function deliverAll(
   }));
   let time = now;
   const hidden = new Set<string>();
+  const inboxAfterEachBatch: (readonly Row[])[] = [];
   for (let delivery = 0; queue.length > 0; delivery++) {
     expect(delivery, "deliveries").toBeLessThan(60);
     const batch = queue
@@ -79,11 +82,33 @@ export async function deliverAll(
       run.faults[delivery] ?? {},
       onTransaction,
     );
+    inboxAfterEachBatch.push(await world.aws.rows.all("ProcessedEvents"));
     const failed = batch.filter(({ id }) => failedIds.includes(id));
     const rest = queue.slice(batch.length);
     queue = batch[0]?.group ? [...failed, ...rest] : [...rest, ...failed];
   }
-  return observe(world);
+  const observed = await observe(world);
+  for (const inbox of inboxAfterEachBatch) checkTimersSoFar(inbox, observed.timers);
+  return observed;
+}
+
+/**
+ * The property compares the final timers with the model. After each batch, whatever its faults, the
+ * inbox must have exactly those of them whose events are recorded by then.
+ */
+function checkTimersSoFar(inbox: readonly Row[], finalTimers: State["timers"]): void {
+  const isRecorded = (timer: string) =>
+    inbox.some(({ event_id }) => timer.startsWith(`${event_id} `));
+  expect(listTimers(inbox), "timers after a batch").toEqual(finalTimers.filter(isRecorded));
+}
+
+function listTimers(inbox: readonly Row[]): string[] {
+  const timers = inbox.filter(({ event_id }) => isTimerKey(String(event_id)));
+  const lines = timers.map(({ caused_by, body, due_at }) => {
+    const day = (Date.parse(String(due_at)) - DAY_ZERO) / DAY_MILLISECONDS;
+    return `${JSON.parse(String(caused_by)).event_id} ${JSON.parse(String(body)).data.id} ${day}`;
+  });
+  return lines.sort();
 }
 
 async function stampOf(sentIn: Message["sentIn"], pool: pg.Pool): Promise<Stamp> {
@@ -239,5 +264,6 @@ export async function observe({ aws, postgres }: SqlWorld): Promise<Observed> {
     deadLetters: (await aws.rows.all("TodokeDeadLetters"))
       .filter(({ sk, status }) => sk === "row" && status !== "discarded")
       .map(({ event_id, reason }) => `${event_id} ${reason}`),
+    timers: listTimers(inbox),
   };
 }

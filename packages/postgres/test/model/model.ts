@@ -1,7 +1,7 @@
 // What the consumer must do with the events of `purses.ts`: singly, in order, and with no faults.
 
 export interface Event {
-  readonly type: keyof typeof rules;
+  readonly type: keyof typeof allRules;
   readonly id: string;
   readonly purse: string;
   readonly coins: number;
@@ -18,12 +18,20 @@ export interface State {
   readonly notifications: readonly string[];
   /** `ID REASON`. */
   readonly deadLetters: readonly string[];
+  /** `ID DUE_ID DAY`, where the first id is that of the event that has set the timer. */
+  readonly timers: readonly string[];
 }
 
-export const EMPTY: State = { rows: {}, receipts: {}, notifications: [], deadLetters: [] };
+export const EMPTY: State = {
+  rows: {},
+  receipts: {},
+  notifications: [],
+  deadLetters: [],
+  timers: [],
+};
 
-/** The rows to write and the result to publish, or the reason for a dead letter. */
-type Decision = { readonly write?: State["rows"]; readonly publish?: number | string } | string;
+/** The rows to write, the result to publish and the day of each timer, or the reason for a dead letter. */
+type Decision = { write?: State["rows"]; publish?: number | string; days?: number[] } | string;
 type Rule = (rows: State["rows"], purse: string, coins: number) => Decision;
 
 const rules = {
@@ -83,6 +91,29 @@ const rules = {
     coins === 4 ? "given_up" : { write: { [`sql/${purse}`]: coins }, publish: coins },
 } satisfies Record<string, Rule>;
 
+/** The same rule, with one timer if it writes its rows. A superseded event writes none. */
+function withTimer(rule: Rule): Rule {
+  return (rows, purse, coins) => {
+    const decision = rule(rows, purse, coins);
+    return typeof decision !== "string" && decision.write
+      ? { ...decision, days: [coins] }
+      : decision;
+  };
+}
+
+const allRules = {
+  ...rules,
+  timedWithdraw: withTimer(rules.withdraw),
+  timedRaise: withTimer(rules.raise),
+  timedTip: withTimer(rules.tip),
+  timedSqlDeposit: withTimer(rules.sqlDeposit),
+  timedSqlWithdraw: withTimer(rules.sqlWithdraw),
+  schedule: (_, __, coins) => ({ days: [1, 2, 3, 4].slice(0, coins) }),
+  forecast: (rows, purse) => (purse in rows ? { days: [at(rows, purse)] } : {}),
+  wrongTimer: () => "definition_failed",
+  timedSqlLoaded: () => "definition_failed",
+} satisfies Record<string, Rule>;
+
 const at = (rows: State["rows"], key: string): number => rows[key] ?? 0;
 
 /** Takes one event. One that would wait becomes a dead letter, as at its last try. */
@@ -91,18 +122,20 @@ export function take(state: State, { type, id, purse, coins, depth = 2 }: Event)
   const receipt = state.receipts[id];
   if (receipt === content) return state;
   if (depth > 16) return { ...state, deadLetters: [...state.deadLetters, `${id} chain_too_long`] };
-  const isMismatch = receipt !== undefined && type !== "invalid";
+  const isMismatch = receipt !== undefined && type !== "invalid" && type !== "wrongTimer";
   const decision: Decision = isMismatch
     ? "payload_mismatch"
-    : rules[type](state.rows, purse, coins);
+    : allRules[type](state.rows, purse, coins);
   if (typeof decision === "string")
     return { ...state, deadLetters: [...state.deadLetters, `${id} ${decision}`] };
   const published = decision.publish === undefined ? [] : [`${id} ${decision.publish}`];
+  const timers = (decision.days ?? []).map((day, index) => `${id} due/${purse}/${index} ${day}`);
   return {
     rows: { ...state.rows, ...decision.write },
     receipts: { ...state.receipts, [id]: content },
     notifications: [...state.notifications, ...published],
     deadLetters: state.deadLetters,
+    timers: [...state.timers, ...timers],
   };
 }
 

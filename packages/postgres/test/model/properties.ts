@@ -14,9 +14,20 @@ export const STAMPS = ["stamp", "stamp", "reward"] as const;
 export const LOAD = ["open", "raise", "spend", "audit", "draw"] as const;
 export const POSTGRES = ["sqlDeposit", "sqlWithdraw", "sqlWithdraw", "sqlLoaded"] as const;
 export const ALL = [...CONDITIONS, ...STAMPS, ...LOAD, ...POSTGRES, "invalid"] as const;
+export const TIMED_POSTGRES = ["timedSqlDeposit", "timedSqlWithdraw"] as const;
+export const TIMERS = [
+  "timedWithdraw",
+  "timedRaise",
+  "timedTip",
+  "schedule",
+  "forecast",
+  ...TIMED_POSTGRES,
+  "wrongTimer",
+  "timedSqlLoaded",
+] as const;
 
 /** Each list of events takes its types from one of these. */
-type Mixes = readonly (readonly Event["type"][])[];
+export type Mixes = readonly (readonly Event["type"][])[];
 
 /** Few ids and rows, and events that are sent twice, so that events meet. */
 const events = (mixes: Mixes, idOf: (type: string, digit: string) => string, count: number) =>
@@ -100,6 +111,23 @@ export const faultsOfTransactions = fc.array(
     .map(([faults, transactions]): Faults => ({ ...faults, transactions })),
   { minLength: 1, maxLength: 4 },
 );
+
+/**
+ * After a commit in Postgres, a crash at a transaction comes between the two databases. Most of
+ * `faultsOfDelivery` stop that commit, so most of these deliveries have no other fault.
+ */
+export const crashesAtTransactions = fc.array(
+  fc.oneof(faultsOfDelivery, {
+    weight: 3,
+    arbitrary: fc.record({
+      transactions: fc.array(fc.constantFrom(undefined, "conflict", "lose answer", "crash"), {
+        minLength: 6,
+        maxLength: 6,
+      }),
+    }),
+  }),
+  { minLength: 1, maxLength: 4 },
+);
 const noFaults = fc.constant([]);
 
 const runs = (messages: fc.Arbitrary<readonly Message[]>, faults: fc.Arbitrary<Run["faults"]>) =>
@@ -107,7 +135,7 @@ const runs = (messages: fc.Arbitrary<readonly Message[]>, faults: fc.Arbitrary<R
 
 const anyId = (_: string, digit: string) => digit;
 /** One id in two databases has one effect only if its events keep their order. */
-const idByDatabase = (type: string, digit: string) => (type.startsWith("sql") ? "s" : "d") + digit;
+const idByDatabase = (type: string, digit: string) => (/sql/i.test(type) ? "s" : "d") + digit;
 
 // Comparing
 
@@ -127,10 +155,11 @@ const eventsOf = ({ messages }: Run) =>
     sentIn === undefined || sentIn === "commit" ? events.map((one) => ({ ...one, depth })) : [],
   );
 
-const inOrder = ({ rows, notifications, deadLetters }: Observed): Observed => ({
+const inOrder = ({ rows, notifications, deadLetters, timers }: Observed): Observed => ({
   rows,
   notifications,
   deadLetters: deadLetters.toSorted(),
+  timers: timers.toSorted(),
 });
 
 const unordered = (state: Observed): Observed =>
@@ -143,7 +172,7 @@ function hasOrder(groups: readonly (readonly Event[])[], isWanted: (state: State
     const key = JSON.stringify([
       left.map(({ length }) => length),
       [state.rows, state.receipts].map((one) => Object.entries(one).sort()),
-      [state.notifications, state.deadLetters].map((one) => one.toSorted()),
+      [state.notifications, state.deadLetters, state.timers].map((one) => one.toSorted()),
     ]);
     if (seen.has(key)) return false;
     seen.add(key);

@@ -1,6 +1,14 @@
 // The definitions whose behaviour `model.ts` describes.
 import { randomUUID } from "node:crypto";
-import { defineEvent, type Get, GiveUp, mergeable, NotYet, unlessSuperseded } from "@todoke/core";
+import {
+  defineEvent,
+  type Get,
+  GiveUp,
+  mergeable,
+  NotYet,
+  timer,
+  unlessSuperseded,
+} from "@todoke/core";
 import { createRegistry } from "@todoke/core/definition/event";
 import type pg from "pg";
 import { z } from "zod";
@@ -35,6 +43,15 @@ function fail(): never {
 
 const IS_NEW = "attribute_not_exists(order_id)";
 
+const raise = (purse: string, coins: number) =>
+  unlessSuperseded({
+    Put: {
+      ...put(purse, coins),
+      ConditionExpression: `${IS_NEW} OR coins < :coins`,
+      ExpressionAttributeValues: { ":coins": coins },
+    },
+  });
+
 const withConditions = [
   defineEvent({
     ...common,
@@ -56,15 +73,7 @@ const withConditions = [
   defineEvent({
     ...common,
     type: "raise",
-    write: ({ purse, coins }) => [
-      unlessSuperseded({
-        Put: {
-          ...put(purse, coins),
-          ConditionExpression: `${IS_NEW} OR coins < :coins`,
-          ExpressionAttributeValues: { ":coins": coins },
-        },
-      }),
-    ],
+    write: ({ purse, coins }) => [raise(purse, coins)],
     notify: publishCoins,
   }),
   defineEvent({ ...common, type: "invalid", write: fail }),
@@ -172,24 +181,28 @@ export const withMergeable = [
 
 const UPSERT = "insert into purses values ($1, $2) on conflict (name) do update set coins =";
 
+const depositInSql = (pool: pg.Pool, purse: string, coins: number) =>
+  transaction(pool, (tx) =>
+    tx.query(`${UPSERT} purses.coins + $2 returning coins`, [purse, coins]),
+  );
+
+const withdrawInSql = (pool: pg.Pool, purse: string, coins: number) =>
+  transaction(pool, async (tx) => {
+    const text = "update purses set coins = coins - $2 where name = $1";
+    if ((await tx.query(text, [purse, coins])).rowCount === 0) throw notYet();
+  });
+
 const inPostgres = (pool: pg.Pool) => [
   defineEvent({
     ...common,
     type: "sqlDeposit",
-    write: ({ purse, coins }) =>
-      transaction(pool, (tx) =>
-        tx.query(`${UPSERT} purses.coins + $2 returning coins`, [purse, coins]),
-      ),
+    write: ({ purse, coins }) => depositInSql(pool, purse, coins),
     notifyAfter: ({ rows }) => publish(rows[0].coins),
   }),
   defineEvent({
     ...common,
     type: "sqlWithdraw",
-    write: ({ purse, coins }) =>
-      transaction(pool, async (tx) => {
-        const text = "update purses set coins = coins - $2 where name = $1";
-        if ((await tx.query(text, [purse, coins])).rowCount === 0) throw notYet();
-      }),
+    write: ({ purse, coins }) => withdrawInSql(pool, purse, coins),
   }),
   defineEvent({
     ...common,
@@ -204,8 +217,111 @@ const inPostgres = (pool: pg.Pool) => [
   }),
 ];
 
+/** The model counts a timer's time in days since this one. */
+export const DAY_ZERO = Date.UTC(2100, 0, 1);
+export const DAY_MILLISECONDS = 86_400_000;
+const toDate = (day: number) => new Date(DAY_ZERO + day * DAY_MILLISECONDS);
+
+/** No sweeper runs, so this event is never sent. */
+const dueShape = { type: "due", schema: z.object({ id: z.string() }), eventId: common.eventId };
+const due = defineEvent(dueShape);
+
+/** The id does not name the setting event, so many events set timers with the same id. */
+const setTimer = (purse: string, day: number, index = 0) =>
+  timer(toDate(day), due, { id: `due/${purse}/${index}` });
+
+/** One for each number of coins. */
+const TIMER_MISTAKES = [
+  function notReturned(purse: string) {
+    setTimer(purse, 2, 1);
+    return [];
+  },
+  function sameIdTwice(purse: string) {
+    return [setTimer(purse, 2)];
+  },
+  function secondsForMilliseconds() {
+    return [timer(new Date(DAY_ZERO / 1_000), due, { id: "early" })];
+  },
+  function unknownType() {
+    return [timer(toDate(2), { ...dueShape, type: "unknown" }, { id: "unknown" })];
+  },
+];
+
+const withTimers = (pool: pg.Pool) => [
+  due,
+  defineEvent({
+    ...common,
+    type: "timedWithdraw",
+    write: ({ purse, coins }) => [setTimer(purse, coins), add(purse, -coins, "coins >= :least")],
+    notify: publishCoins,
+  }),
+  defineEvent({
+    ...common,
+    type: "timedRaise",
+    write: ({ purse, coins }) => [raise(purse, coins), setTimer(purse, coins)],
+    notify: publishCoins,
+  }),
+  defineEvent({
+    ...common,
+    type: "timedTip",
+    write: ({ purse, coins }) => [setTimer(purse, coins), addMergeably(purse, coins)],
+    notify: publishCoins,
+  }),
+  defineEvent({
+    ...common,
+    type: "timedSqlDeposit",
+    write: ({ purse, coins }) => [...depositInSql(pool, purse, coins), setTimer(purse, coins)],
+    notifyAfter: ({ rows }) => publish(rows[0].coins),
+  }),
+  defineEvent({
+    ...common,
+    type: "timedSqlWithdraw",
+    write: ({ purse, coins }) => [setTimer(purse, coins), ...withdrawInSql(pool, purse, coins)],
+  }),
+  // It has several timers, and no row.
+  defineEvent({
+    ...common,
+    type: "schedule",
+    write: ({ purse, coins }) =>
+      Array.from({ length: coins }, (_, index) => setTimer(purse, index + 1, index)),
+  }),
+  // What it reads decides whether it sets a timer, and for which day.
+  defineEvent({
+    ...common,
+    type: "forecast",
+    load: ({ purse }, { get }) => coinsOf(get, purse),
+    write: ({ purse }, { loaded }) => (loaded === undefined ? [] : [setTimer(purse, loaded)]),
+  }),
+  // Its valid row and its valid timer must not be stored either.
+  defineEvent({
+    ...common,
+    type: "wrongTimer",
+    write: ({ purse, coins }) => [
+      { Put: put(purse, coins) },
+      setTimer(purse, 1),
+      ...(TIMER_MISTAKES[coins - 1]?.(purse) ?? []),
+    ],
+  }),
+  // A definition with load() may not have both a transaction and a timer.
+  defineEvent({
+    ...common,
+    type: "timedSqlLoaded",
+    load: async ({ coins }) => coins,
+    write: ({ purse }, { loaded }) => [
+      ...depositInSql(pool, purse, loaded),
+      setTimer(purse, loaded),
+    ],
+  }),
+];
+
 export function purses(pool: pg.Pool, onLoad: (eventId: string, attempt?: number) => void) {
-  const types = [...withConditions, ...withLoad, ...withMergeable, ...inPostgres(pool)];
+  const types = [
+    ...withConditions,
+    ...withLoad,
+    ...withMergeable,
+    ...inPostgres(pool),
+    ...withTimers(pool),
+  ];
   const counted = types.map((type) => ({
     ...type,
     read(...given: Parameters<typeof type.read>) {

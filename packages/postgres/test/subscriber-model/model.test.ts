@@ -583,6 +583,7 @@ test.each([
       rows: { a: 4 },
       notifications: ["plus 4"],
       deadLetters: ["minus definition_failed"],
+      timers: [],
     });
   },
 );
