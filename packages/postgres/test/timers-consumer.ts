@@ -1,4 +1,4 @@
-// The app of timers.system.test.ts. Each event adds to a count or inserts a row without a key, so a
+// The app of the test of timers. Each event adds to a count or inserts a row without a key, so a
 // second effect shows.
 import { defineEvent, GiveUp, timer, unlessSuperseded } from "@todoke/core";
 import { createConsumer } from "@todoke/lambda/create-consumer";
