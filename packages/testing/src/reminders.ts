@@ -8,8 +8,10 @@ const Reminder = z.object({
   /** Epoch milliseconds. */
   at: z.number(),
   note: z.string().optional(),
-  /** How many more reminders follow this one, each due at the same time. */
+  /** How many more reminders follow this one. */
   repeats: z.number().default(0),
+  /** Each is due this long after the previous one is recorded. By default, all have the same time. */
+  everyMilliseconds: z.number().optional(),
 });
 export type Reminder = z.input<typeof Reminder>;
 
@@ -21,8 +23,11 @@ const dueShape = {
 
 const reminderDue = defineEvent({
   ...dueShape,
-  write: ({ id, at, repeats }) =>
-    repeats > 0 ? [timer(new Date(at), dueShape, { id, at, repeats: repeats - 1 })] : [],
+  write({ id, at: previous, repeats, everyMilliseconds }, { recordedAt }) {
+    const at = everyMilliseconds ? Date.parse(recordedAt) + everyMilliseconds : previous;
+    const next = { id, at, repeats: repeats - 1, everyMilliseconds };
+    return repeats > 0 ? [timer(new Date(at), dueShape, next)] : [];
+  },
   notify: ({ id }) => ({ body: { id } }),
 });
 

@@ -4,7 +4,7 @@
 import { scanWaitingEvents } from "../system/ledger.ts";
 import type { System } from "../system/system.ts";
 import { print } from "./terminal.ts";
-import { listTimerTimes } from "./timers.ts";
+import type { TimerControl } from "./timers.ts";
 
 /** A shorter delay ends before moving the clock would have an effect. */
 const MIN_SKIP_SECONDS = 2;
@@ -21,22 +21,22 @@ export function secondsToNextDelayed(systems: readonly System[]): number {
  * Moves the clock to the earliest delayed event, if no component has any other work. It stops at a
  * timer that is due before that, so that the two keep their order too.
  */
-export async function skipDelay({ components, clock, moveClock }: System): Promise<void> {
+export async function skipDelay(
+  { components, clock, moveClock }: System,
+  timers: TimerControl,
+): Promise<void> {
   const canSkip = () =>
     components.every(isIdle) && secondsToNextDelayed(components) >= MIN_SKIP_SECONDS;
   if (!canSkip()) return;
   // The subscriber of a pending event may still send the event that must come first.
   const waiting = await Promise.all(components.map(scanWaitingEvents));
   if (waiting.some((events) => [...events.values()].includes("pending"))) return;
-  const [nextTimerAt] = await listTimerTimes(components);
+  const nextTimerAt = await timers.findNextTime();
   // The sweeper may have published a pending event or sent a timer during those reads.
   if (!canSkip()) return;
-  const toTimer = nextTimerAt
-    ? Math.ceil((Date.parse(nextTimerAt) - clock.now()) / 1_000)
-    : Infinity;
-  // The sweeper's next run sends a timer that is due.
-  if (toTimer <= 0) return;
-  const seconds = Math.min(secondsToNextDelayed(components), toTimer);
+  const secondsToTimer = Math.ceil((nextTimerAt - clock.now()) / 1_000);
+  if (secondsToTimer <= 0) return timers.sweep();
+  const seconds = Math.min(secondsToNextDelayed(components), secondsToTimer);
   print(`Only delayed events remain, so the local clock moves ahead by ${seconds} s.`);
   moveClock(seconds);
 }

@@ -23,7 +23,7 @@ import type { Flags } from "./flags.ts";
 import { readInput } from "./input.ts";
 import { addAccounts, formatCount, type Summary, sum } from "./summary.ts";
 import { type Progress, print } from "./terminal.ts";
-import { listTimerTimes, sweepDueTimers } from "./timers.ts";
+import { createTimerControl, type TimerControl } from "./timers.ts";
 
 const DEMO_MESSAGES = 100;
 
@@ -68,7 +68,11 @@ export async function runOnce(
   const systems = target.components;
   const parts = systems.map((system) => ({ system, ledger: startLedger(system) }));
   const undeliveredBefore = await Promise.all(systems.map(countUndelivered));
-  for (const { sweeper } of systems) sweeper.setScheduled(true);
+  const timers = createTimerControl(
+    target,
+    parts.map(({ ledger }) => ledger),
+  );
+  timers.updateSchedule();
   const started = performance.now();
 
   const refusedCalls = snsDownSeconds > 0 ? Infinity : 0;
@@ -93,20 +97,20 @@ export async function runOnce(
     await wait(50);
   }
   for (const outage of outages) outage.remove();
-  const watch = { parts, progress, stalled: createStallTimer() };
+  const watch = { parts, progress, timers, stalled: createStallTimer() };
   // A component that gets its events from a subscriber has an empty queue until that subscriber has
   // run. So for the other components, the wait includes all that can send.
   for (const { system } of parts) {
     await waitForConsumer(system, watch, system === target ? [] : parts);
     system.faults.clear();
+    timers.updateSchedule({ isNeeded: true });
     await redriveCrashed(system, progress);
   }
   await finishWithTimers(target, watch);
   const seconds = Math.round((performance.now() - started) / 10) / 100;
   const countsOfParts = await Promise.all(parts.map(({ ledger }) => ledger.close()));
-  const timerTimes = await listTimerTimes(systems);
+  const timerTimes = await timers.listTimes();
   const [nextTimerAt] = timerTimes;
-  for (const { sweeper } of systems) sweeper.setScheduled(true);
   const { configurationError } = target.settings.app;
   return {
     sent: messagesWithCopies.length,
@@ -129,6 +133,7 @@ interface Part {
 interface Watch {
   readonly parts: readonly Part[];
   readonly progress: Progress;
+  readonly timers: TimerControl;
   readonly stalled: ReturnType<typeof createStallTimer>;
 }
 
@@ -193,36 +198,38 @@ async function waitForConsumer(
     if (!isConsuming(system) && subscribers.length + consuming.length === 0) return;
     // `true` is `isBusy`. It affects only `idleSeconds`, which is not used here.
     if (watch.stalled(readQueues(watch).state, true).seconds > CONSUMER_STALL_SECONDS) return;
-    await skipDelay(system);
+    watch.timers.updateSchedule();
+    await skipDelay(system, watch.timers);
     watch.progress(describeQueues(watch));
     await wait(50);
   }
 }
 
-/** A due event can set a timer that is due at once, and nothing else ends such a loop. */
-const MAX_TIMER_ROUNDS = 100;
-
 /**
- * Waits until the system is quiet, and no timer is due. It returns with the sweepers' schedules
- * turned off: an event that one sent while the results are counted would look lost.
+ * Waits until the system is quiet, sends the due timers, and repeats that until none is left. It
+ * returns with the sweepers' schedules turned off: an event that one sent while the results are
+ * counted would look lost.
+ *
+ * @throws Stuck
  */
 async function finishWithTimers(target: System, watch: Watch): Promise<void> {
-  const systems = target.components;
-  const countSent = () => sum(watch.parts.map(({ ledger }) => ledger.sentByTimers));
-  for (let round = 1; ; round++) {
-    await waitUntilQuiet(target, watch);
-    const sentBefore = countSent();
-    for (const { sweeper } of systems) sweeper.setScheduled(false);
-    await Promise.all(systems.map(({ sweeper }) => sweeper.idle()));
-    if (round <= MAX_TIMER_ROUNDS) {
-      // When Lambda stops a chain of events as a loop, SQS only moves the message to the
-      // dead-letter queue. The sweeper stores it as a dead letter.
-      for (const { hasStoppedChain, sweeper } of systems)
-        if (hasStoppedChain()) await sweeper.run();
-      await sweepDueTimers(systems);
-    }
-    if (countSent() === sentBefore) return;
-    for (const { sweeper } of systems) sweeper.setScheduled(true);
+  const { components, clock } = target;
+  const { timers } = watch;
+  let stalls = 0;
+  for (;;) {
+    const problems = await waitUntilQuiet(target, watch);
+    const sentBefore = timers.countSent();
+    await timers.stopSchedule();
+    timers.setCutoff();
+    // A stalled event may wait for a due one, so the first stall is not the end.
+    if (problems.length > 0 && ++stalls > 1) throw new Stuck(problems.join("\n"));
+    // When Lambda stops a chain of events as a loop, SQS only moves the message to the dead-letter
+    // queue. The sweeper stores it as a dead letter.
+    const hasStoppedChain = components.some((component) => component.hasStoppedChain());
+    if (hasStoppedChain || (await timers.findNextTime()) <= clock.now()) await timers.sweep();
+    if (timers.countSent() > sentBefore) continue;
+    if (problems.length > 0) throw new Stuck(problems.join("\n"));
+    return;
   }
 }
 
@@ -232,23 +239,25 @@ async function finishWithTimers(target: System, watch: Watch): Promise<void> {
  *
  * It gives up only when none of them can be expected to make progress. If only pending events are
  * left then, the summary reports them.
+ *
+ * @returns why messages are left, if there are any
  */
-async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
-  const { parts, progress } = watch;
+async function waitUntilQuiet(target: System, watch: Watch): Promise<readonly string[]> {
+  const { parts, progress, timers } = watch;
   for (;;) {
-    await skipDelay(target);
+    await skipDelay(target, timers);
     const before = readQueues(watch);
     const unsent = await Promise.all(parts.map(({ system }) => scanWaitingEvents(system)));
     const pending = unsent
       .flatMap((events) => [...events.values()])
       .filter((status) => status === "pending").length;
+    timers.updateSchedule({ isNeeded: pending > 0 });
     const { subscribers, state, consuming } = readQueues(watch);
     const [firstBacklog] = subscribers;
     // An event that was recorded during the scan may be pending although the scan missed it.
     const areEventsDone = consuming.length === 0 && pending === 0 && state === before.state;
-    if (areEventsDone && !firstBacklog) return;
-    if (areEventsDone && subscribers.every(cannotStart))
-      throw new Stuck(subscribers.map(explainSubscriber).join("\n"));
+    if (areEventsDone && !firstBacklog) return [];
+    if (areEventsDone && subscribers.every(cannotStart)) return subscribers.map(explainSubscriber);
 
     // A subscriber is busy while it runs, and shortly after it has found a notification claimed by
     // another delivery, because that notification will be delivered again.
@@ -264,12 +273,7 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
       seconds < SUBSCRIBER_STALL_SECONDS + 2 * timeoutSecondsOf(backlog);
     const isSweepExpected = pending > 0 && seconds < 3 * limits.sweepLeaseSeconds;
     if (seconds > CONSUMER_STALL_SECONDS && !isSweepExpected && !subscribers.some(mayStillFinish)) {
-      const problems = [
-        ...consuming.flatMap(explainRetries),
-        ...subscribers.map(explainSubscriber),
-      ];
-      if (problems.length > 0) throw new Stuck(problems.join("\n"));
-      return;
+      return [...consuming.flatMap(explainRetries), ...subscribers.map(explainSubscriber)];
     }
 
     if (firstBacklog)

@@ -60,6 +60,24 @@ test("a loop of timers does not keep it from ending, and nothing looks lost", as
   expect(summary.announced).toBe(summary.sentByTimers);
 }, 240_000);
 
+const repeating = { id: "loop", at: PAST, repeats: 1_000_000, everyMilliseconds: 1 };
+
+test("it does not go on for timers that become due after the input is processed", async () => {
+  const { once } = await start();
+  const summary = await once("set", repeating);
+  expect(summary).toMatchObject({ timersWaiting: 1, pending: 0, lost: 0 });
+  // The sweeper's schedule may have sent the first.
+  expect(summary.sentByTimers).toBeOneOf([1, 2]);
+});
+
+test("a repeating timer does not hide an event that makes no progress", async () => {
+  const { system, once } = await start();
+  const MessageBody = JSON.stringify({ type: "waits.forever", data: {} });
+  const QueueUrl = system.messaging.events.url;
+  await system.clients.sqs.send(new SendMessageCommand({ QueueUrl, MessageBody }));
+  await expect(once("set", repeating)).rejects.toThrow("NotYet still holds back 1 event");
+});
+
 test("when it moves the clock to a delayed event, an earlier timer runs first", async () => {
   const { system, once } = await start();
   const order: unknown[] = [];
