@@ -1,8 +1,9 @@
 // In a local state folder of an earlier version, all components share one inbox. This copies its
 // receipts to the inboxes of the other components.
 
-import { BatchWriteItemCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { inBatches } from "../base/batches.ts";
+import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import { sleep } from "../base/time.ts";
+import { batchWrite } from "../dynamodb/batch-write.ts";
 import { scanItems } from "../dynamodb/pages.ts";
 import { isReceiptKey } from "../inbox/receipt.ts";
 
@@ -20,15 +21,8 @@ export async function copyReceipts(
         PutRequest: { Item },
       }));
     count += puts.length;
-    for (const batch of inBatches(puts, { maxEntries: 25 })) {
-      for (const inbox of inboxes) {
-        let RequestItems: BatchWriteItemCommand["input"]["RequestItems"] = { [inbox]: batch };
-        while (RequestItems?.[inbox]?.length) {
-          const write: BatchWriteItemCommand = new BatchWriteItemCommand({ RequestItems });
-          RequestItems = (await dynamodb.send(write)).UnprocessedItems;
-        }
-      }
-    }
+    for (const tableName of inboxes)
+      await batchWrite({ dynamodb, tableName, sleep, random: Math.random }, puts, () => 60_000);
   }
   return count;
 }
