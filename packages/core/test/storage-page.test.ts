@@ -10,7 +10,7 @@ const core = join(import.meta.dirname, "..");
 function toTable(keyNames: string[], rows: readonly items.StoredItem[]): string {
   const head = [...keyNames, "content", "lifetime", "written by", "module"];
   const lines = rows.map(({ key, content, lifetime, writers, module }) => [
-    ...key.map((part) => `\`${part?.replace("\t", "\\t")}\``),
+    ...key.map((part) => `\`${part?.replaceAll("\t", "\\t")}\``),
     content,
     lifetime,
     writers,

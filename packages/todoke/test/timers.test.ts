@@ -65,7 +65,7 @@ const buildConfiguration = (postgresPort: string) => `export default $config({
     const dev = { host: "127.0.0.1", port: ${postgresPort}, username: "postgres", password: "postgres", database: "postgres" };
     const database = new sst.aws.Postgres("Database", { vpc: new sst.aws.Vpc("Vpc"), dev });
     const events = new Todoke("Events", { consumer: { handler: "src/consumer.handler", link: [database] }, tables });
-    events.subscribe("Planner", { handler: "src/renewals.planner", link: [database] });
+    events.subscribe("Planner", { handler: "src/planner.handler", link: [database] });
   },
 });`;
 
@@ -78,8 +78,8 @@ beforeAll(async () => {
   await installInto(app, ["vitest", "pg", "@types/pg", "@types/node"]);
   postgres = await startPostgres();
   await postgres.query(block(PAGE, "create table plans"));
-  for (const file of ["src/holds.ts", "src/holds.test.ts", "src/bookings.ts", "src/renewals.ts"]) {
-    writeInto(app, file, block(PAGE, `// ${file}`));
+  for (const name of ["holds", "holds.test", "bookings", "renewals", "planner"]) {
+    writeInto(app, `src/${name}.ts`, block(PAGE, `// src/${name}.ts`));
   }
   const copied = join(import.meta.dirname, "released/0.8/frozen/app/src/timers.ts");
   writeInto(app, "src/timers.ts", readFileSync(copied, "utf8"));
@@ -186,7 +186,7 @@ test("a booking gets the reminders of its last revision, unless they are too lat
   ]);
 });
 
-test("a plan in Postgres renews each month, until it is no longer active", async () => {
+test("a plan in Postgres renews every 30 days, until it is no longer active", async () => {
   const readRenewal = async () => {
     const [plan] = await postgres.query("select renews_at from plans");
     return new Date(plan?.renews_at as Date).toISOString();
@@ -203,7 +203,9 @@ test("a plan in Postgres renews each month, until it is no longer active", async
   await postgres.query("update plans set active = false");
   await advance(31 * 24);
   await waitFor(`renewal/C-7/${times[2]}`);
-  expect(new Set(times).size).toBe(3);
+  expect(times.map((at) => (Date.parse(at) - Date.parse(first)) / (24 * HOUR))).toEqual([
+    0, 30, 60,
+  ]);
   expect(await readRenewal()).toBe(times[2]);
   expect(await (await fetch(`${api}/sweeper/timers`)).json()).toMatchObject({ items: [] });
 });

@@ -21,7 +21,7 @@ export function TimerTable(props: { timers: readonly Timer[]; withSetter?: boole
         {(timer) => (
           <tr>
             <th scope="row">
-              {/* Before that, the event does not exist. */}
+              {/* The due event has no page until the timer has fired. */}
               <Show
                 when={timer().state === "fired"}
                 fallback={<Id whole text={timer().event_id} />}

@@ -10,7 +10,7 @@ export const Timer = z
     state: z
       .enum(["scheduled", "late", "fired", "erased"])
       .describe(
-        "`late`: it has been due for more than two minutes. `fired`: SQS has accepted its event. `erased`: an admin has erased it, so it is never sent.",
+        "`late`: it has been due for more than two minutes. `fired`: SQS has accepted its event. `erased`: an admin has erased it, so it is not sent, unless the sweeper was already sending it.",
       ),
     set_by: PublicText.optional().describe("The id of the event that has set it."),
     body: PayloadText.optional().describe(

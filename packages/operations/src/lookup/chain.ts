@@ -19,8 +19,8 @@ import {
 } from "./chain-events.ts";
 
 /**
- * Lambda stops a real chain sooner. The limit is needed because a producer can name any cause, also
- * in a circle.
+ * The causes also lead through timers, and a renewal can have any number of those. And a producer can
+ * name any cause, also in a circle.
  */
 const MAX_CAUSES = 20;
 /** The most events that are listed. The causes of the requested event are always listed. */

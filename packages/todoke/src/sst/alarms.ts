@@ -337,7 +337,7 @@ function defineComponentAlarms(
     },
     SweeperMissed: {
       description:
-        "The sweeper has not completed a run for five minutes. Pending events and jobs wait. This is normal right after the first deploy. Otherwise check its log and its schedule.",
+        "The sweeper has not completed a run for five minutes. Pending events, timers and jobs wait. This is normal right after the first deploy. Otherwise check its log and its schedule.",
       metric: toTodokeMetric("sweeper", metrics.sweeper.runs),
       statistic: "Sum",
       periodSeconds: 300,
