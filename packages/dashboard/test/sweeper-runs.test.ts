@@ -32,7 +32,7 @@ test("the runs of an outage share a row, and the export has each of them", async
   expect((await textOf(page.locator("tbody"))).trim()).toBe(
     "12:00:00 SNS refuses 5 0 5 0 9 40 ms " +
       "3 runs with this result since 11:58:00. The figures are from the latest one. SNS is down " +
-      "11:57:00 2 runs had nothing to send",
+      "11:57:00 2 runs had no overdue notifications",
   );
   expect(await exportCsv(page)).toHaveLength(1 + 5);
 });

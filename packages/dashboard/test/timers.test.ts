@@ -76,7 +76,7 @@ test("an admin finds a timer by its payload, and gives it up", async () => {
   await says(page.locator("body"), "Erased 1 item.");
   await page.goto("/events/booking-1");
   await says(page.getByRole("group", { name: "Timers" }), "later Erased");
-  await says(main(page), "Erased a timer");
+  await says(main(page), "Erased one of an event's timers");
 });
 
 test.for<Looks>([{ width: 1_440 }, { width: 390, theme: "dark", language: "ja" }])(
@@ -92,3 +92,13 @@ test.for<Looks>([{ width: 1_440 }, { width: 390, theme: "dark", language: "ja" }
     }
   },
 );
+
+test("a long id does not squeeze the other columns", async () => {
+  const at = Date.parse("2026-06-20T09:00:00+09:00");
+  const id = "rsv_0f8fad5b_d9cb_469f_a165_70867728950e/2026-06-20T09:00:00.000+09:00";
+  await send([JSON.stringify(buildReminders(`placed/${id}`, { id: `expired/${id}`, at }))]);
+  await recorded(1);
+  const page = await open("/sweeper", { width: 1_360 });
+  const dueEvent = page.getByRole("group", { name: "Timers" }).getByRole("rowheader");
+  expect((await dueEvent.boundingBox())?.width).toBeGreaterThan(250);
+});

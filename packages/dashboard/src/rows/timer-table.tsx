@@ -41,7 +41,7 @@ export function TimerTable(props: { timers: readonly Timer[]; withSetter?: boole
             <td>{timer().event_type}</td>
             <Show when={props.withSetter}>
               <td>
-                <Show when={timer().set_by}>{(id) => <EventLink id={id()} />}</Show>
+                <Show when={timer().set_by}>{(id) => <EventLink whole id={id()} />}</Show>
               </td>
             </Show>
           </tr>

@@ -7,7 +7,7 @@ export const actions = {
   "note.erase": "Erased a reason, an error or a guessed id",
   "remembered.erase": "Erased a subscriber's stored result",
   "refusal.erase": "Erased a subscriber's stored refusal",
-  "timer.erase": "Erased a timer",
+  "timer.erase": "Erased one of an event's timers",
 };
 
 export const words = {

@@ -7,7 +7,7 @@ export const actions: typeof english.actions = {
   "note.erase": "理由・エラー・推定 ID を消去",
   "remembered.erase": "サブスクライバーの保存結果を消去",
   "refusal.erase": "サブスクライバーが保存した書き込み拒否を消去",
-  "timer.erase": "タイマーを消去",
+  "timer.erase": "イベントが設定したタイマーを消去",
 };
 
 export const words: typeof english.words = {
