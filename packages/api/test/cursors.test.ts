@@ -92,7 +92,14 @@ test("the search for content starts with an empty cursor, and refuses a key that
   const search = async (cursor: string) =>
     (await world.ask("POST /erase/search", { as: "admin", body: { value: "a", cursor } })).status;
   const notes = deadLetterKinds.length * deadLetterStatuses.length + 1;
-  const subscriberInboxes = notes + 1;
+  const timers = notes + 1;
+  const subscriberInboxes = timers + 1;
+  const searchTimersAfter = (id: string) => {
+    const last = { id, time: "2030-01-01T00:00:00.000Z" };
+    return search(
+      encodeCursor({ step: timers, cursor: encodeCursor([{ partition: "timer-0", last }]) }),
+    );
+  };
   const searchAfter = (step: number, first: string, second: string) =>
     search(encodeCursor({ step, cursor: `${first}\n${second}` }));
   expect([
@@ -102,5 +109,7 @@ test("the search for content starts with an empty cursor, and refuses a key that
     await searchAfter(notes, "x".repeat(2_049), "a"),
     await searchAfter(subscriberInboxes, "Inbox", "x".repeat(2_048)),
     await searchAfter(subscriberInboxes, "Inbox", "x".repeat(2_049)),
-  ]).toEqual([200, 200, 400, 400, 200, 400]);
+    await searchTimersAfter("timer\t".padEnd(2_048, "x")),
+    await searchTimersAfter("timer\t".padEnd(2_049, "x")),
+  ]).toEqual([200, 200, 400, 400, 200, 400, 200, 400]);
 });
