@@ -8,6 +8,7 @@ import {
   unlessSuperseded,
 } from "@todoke/core/definition/event";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
+import { timer } from "@todoke/core/sending/timer";
 import type { SqlTransaction } from "@todoke/postgres/write";
 import * as z from "zod";
 import { Thing } from "./things.ts";
@@ -39,12 +40,13 @@ const schemas = {
   }),
   "issue.changed": z.object(common),
   "chat.received": z.object(common),
-  "payment.received": z.object({ ...common, account: text }),
+  "payment.received": z.object({ ...common, account: text, dueAt: z.int().optional() }),
   "visit.counted": z.object({ ...common, counter: text }),
   "ticket.drawn": z.object({ ...common, counter: text, last: z.int(), needs: text.optional() }),
   "order.placed": z.object({ ...common, isSilent: z.boolean().optional(), needs: text.optional() }),
   "price.quoted": z.object(common),
   "parcel.packed": z.object(common),
+  "hold.placed": z.object({ ...common, dueAt: z.int() }),
 };
 
 type Type = keyof typeof schemas;
@@ -88,9 +90,22 @@ export const thingCreated = defineEvent({
   ],
 });
 
+export const toDueEventId = (settingEventId: string): string => `due-${settingEventId}`;
+
+/** @param dueAt epoch milliseconds */
+const buildTimer = (dueAt: number, settingEventId: string) =>
+  timer(new Date(dueAt), thingCreated, { id: toDueEventId(settingEventId) });
+
 /** The event types that do not use Postgres. */
 export const events = [
   thingCreated,
+  defineEvent({
+    ...buildBasicOptions("hold.placed"),
+    write: ({ note, dueAt }, { eventId }) => [
+      Thing.create({ id: eventId, event_id: eventId, note }),
+      buildTimer(dueAt, eventId),
+    ],
+  }),
   defineEvent({
     ...buildBasicOptions("thing.renamed"),
     write: ({ note, thing, at }) => [
@@ -208,8 +223,10 @@ type Transact = (writeRows: (tx: Tx) => Promise<number>) => SqlTransaction<numbe
 export function createLabRegistry(transaction: Transact, fetchPrice: () => number): Registry {
   const payment = defineEvent({
     ...buildBasicOptions("payment.received"),
-    write: ({ note, account }, { eventId }) =>
-      transaction((tx) => tx.insert({ eventId, note, account })),
+    write: ({ note, account, dueAt }, { eventId }) => [
+      ...transaction((tx) => tx.insert({ eventId, note, account })),
+      ...(dueAt === undefined ? [] : [buildTimer(dueAt, eventId)]),
+    ],
   });
   const order = defineEvent({
     ...buildIdentityOptions("order.placed"),

@@ -20,6 +20,7 @@ export const guarantees = [
   "no stale decision",
   "sent with the commit",
   "nothing is dropped on a guess",
+  "timers",
 ] as const;
 
 export type Guarantee = (typeof guarantees)[number];

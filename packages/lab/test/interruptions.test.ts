@@ -18,6 +18,7 @@ const SAMPLE: { [Kind in ScenarioKind]: [ScenarioName<Kind>, ...ScenarioName<Kin
   results: ["generated number", "label"],
   transactions: ["committed", "rolled back", "second attempt", "transactions on FIFO"],
   producers: ["several events"],
+  timers: ["timer", "timer with Postgres"],
 };
 const interrupted = Object.values(SAMPLE).flat();
 
@@ -50,6 +51,7 @@ test("those scenarios give work to each kind of process, and have each action of
     jobs: true,
     import: true,
     migration: true,
+    timers: true,
     operator: true,
     republish: true,
     unpark: true,

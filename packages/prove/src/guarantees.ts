@@ -497,4 +497,6 @@ export const guarantees: Judges = {
       held: `${refusedEvents.length} refused events are open dead letters, each with its reason`,
     });
   }),
+
+  timers: "this command's app sets none",
 };

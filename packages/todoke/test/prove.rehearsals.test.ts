@@ -25,6 +25,7 @@ test("the command of the manual proves the guarantees, and removes its stage", s
   expect(namesWith("failed", report), said).toEqual([]);
   expect(namesWith("not tried", report), said).toEqual([
     "sent with the commit",
+    "timers",
     "conflicting transactions are retried",
     "alarms fire and reach their address",
     "CloudFront passes the dashboard's requests on",

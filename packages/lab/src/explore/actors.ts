@@ -10,6 +10,7 @@ import { sendEvents } from "@todoke/core/sending/send";
 import { createBatchHandler } from "@todoke/core/subscriber/batch";
 import type { Handler } from "@todoke/core/subscriber/dispatch";
 import { type SweepReport, sweep } from "@todoke/core/sweeper/sweep";
+import { sendDueTimers } from "@todoke/core/sweeper/timers";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { ApiProblem } from "@todoke/operations/base/problem";
 import { JobBody } from "@todoke/operations/contract";
@@ -242,6 +243,9 @@ export const startImport = (world: World): Promise<void> =>
 
 export const startMigration = (world: World): Promise<void> =>
   start(world, "migration", "starts", {}, (system) => migrateReceipts(system, system.timeLeft));
+
+export const startTimers = (world: World, options: ProcessOptions = {}): Promise<void> =>
+  start(world, "timers", "starts", options, (system) => sendDueTimers(system, system.timeLeft));
 
 /** Calls the function behind an API route. A job may still be running when it returns. */
 export const startOperator = (world: World, action: Action): Promise<void> =>

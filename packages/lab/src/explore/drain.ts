@@ -8,6 +8,7 @@ import {
   startOperator,
   startSubscriber,
   startSweeper,
+  startTimers,
 } from "./actors.ts";
 import {
   checkDrained,
@@ -15,6 +16,7 @@ import {
   checkRedrives,
   listMessagesWithoutOpenRow,
 } from "./judge/messages.ts";
+import { checkTimersFired, listExpectedTimers } from "./judge/timers.ts";
 import type { World } from "./world.ts";
 
 /** The longest backoff with its jitter and the clock skew. */
@@ -43,6 +45,7 @@ export async function drain(world: World): Promise<void> {
     deliverAll,
     finishJobs,
     redriveValid,
+    fireTimers,
     sweepAll,
     notifySubscriber,
     importAll,
@@ -119,6 +122,18 @@ async function redriveValid(world: World): Promise<void> {
   await finishJobs(world);
   for (const id of listOpenAndValid())
     judge.violate("no loss", `${id} is valid, but its redrive did not resolve it`);
+}
+
+async function fireTimers(world: World): Promise<void> {
+  const times = listExpectedTimers(world.judge).map(({ dueAt }) => dueAt);
+  if (times.length === 0) return;
+  const secondsToLast = Math.max(0, Math.ceil((Math.max(...times) - world.now) / 1_000));
+  await world.pass(secondsToLast + limits.sweepIntervalSeconds, "all timers become due");
+  await startTimers(world);
+  await world.finish();
+  await deliverAll(world);
+  await redriveValid(world);
+  checkTimersFired(world.judge);
 }
 
 async function sweepAll(world: World): Promise<void> {

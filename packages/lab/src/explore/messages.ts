@@ -1,6 +1,7 @@
 import { stringifyJson } from "@todoke/core/base/json";
 import type { Payload } from "../domain.ts";
 import type { NewMessage, SentEvent } from "./queue.ts";
+import { START } from "./state.ts";
 
 // Builders for the payloads and messages of the explorer's scenarios. `domain.ts` defines the event
 // types.
@@ -43,6 +44,18 @@ export const buildVisitCounted = (id: string): Payload => ({
 });
 export const buildPriceQuoted = (id: string): Payload => ({ type: "price.quoted", id });
 export const buildParcelPacked = (id: string): Payload => ({ type: "parcel.packed", id });
+
+/** A timer is due this long after the start of its history. */
+export const TIMER_SECONDS = 120;
+const dueAt = START + TIMER_SECONDS * 1_000;
+
+export const buildHoldPlaced = (id: string): Payload => ({ type: "hold.placed", id, dueAt });
+export const buildPaymentWithTimer = (id: string, account = "shared"): Payload => ({
+  type: "payment.received",
+  id,
+  account,
+  dueAt,
+});
 
 type Fields<Type> = Partial<Extract<Payload, { readonly type: Type }>>;
 

@@ -13,6 +13,7 @@ import type { Judge } from "./judge/judge.ts";
 import { checkDeletion } from "./judge/messages.ts";
 import { checkNotification } from "./judge/notifications.ts";
 import { checkSentLabel } from "./judge/subscriber.ts";
+import { checkSentTimer } from "./judge/timers.ts";
 import { buildThingCreated, toSentEvent } from "./messages.ts";
 import { type Queue, type SentEvent, toReceived } from "./queue.ts";
 import type { Process, Response, SnsRefusal } from "./state.ts";
@@ -71,14 +72,9 @@ export function callSqs(judge: Judge, command: unknown, by: Process, response: R
   if (command instanceof SendMessageBatchCommand) {
     const target = command.input.QueueUrl === queue.url ? queue : deadLetterQueue;
     const sendsEvents = by.kind === "subscriber" || by.kind === "producer";
+    const send = by.kind === "timers" ? sendDueEvent : sendsEvents ? sendEvent : sendDeadLetter;
     return answerEach(command.input.Entries, response, (entry, Code) =>
-      Code
-        ? { Code }
-        : {
-            MessageId: sendsEvents
-              ? sendEvent(judge, entry, target, by)
-              : sendDeadLetter(judge, entry, target),
-          },
+      Code ? { Code } : { MessageId: send(judge, entry, target, by) },
     );
   }
   if (command instanceof ChangeMessageVisibilityBatchCommand) {
@@ -132,6 +128,20 @@ function sendEvent(
   // A sender that is not a producer is the subscriber.
   const event = judge.eventOf(by) ?? readLabelEvent(judge, body);
   return target.send({ body, group, deduplicationId, events: [event] }, judge.state.now).id;
+}
+
+function sendDueEvent(
+  judge: Judge,
+  entry: SendMessageBatchRequestEntry,
+  target: Queue,
+  by: Process,
+): string {
+  const { MessageBody: body = "", MessageAttributes: attributes = {} } = entry;
+  const { MessageGroupId: group, MessageDeduplicationId: deduplicationId } = entry;
+  const event = toSentEvent(buildThingCreated(JSON.parse(body).data.id));
+  checkSentTimer(judge, event, by);
+  const message = { body, attributes, group, deduplicationId, events: [event] };
+  return target.send(message, judge.state.now).id;
 }
 
 /** The subscriber sends one type of event. Its note is the label that it has bought from the shop. */

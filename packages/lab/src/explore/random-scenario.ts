@@ -5,10 +5,12 @@ import { CRASHING, startImport, startJobs, startMigration, startOperator } from 
 import {
   buildCounterRaised,
   buildDocumentAdded,
+  buildHoldPlaced,
   buildNonJsonMessage,
   buildOrderPlaced,
   buildParcelPacked,
   buildPaymentReceived,
+  buildPaymentWithTimer,
   buildPriceQuoted,
   buildSaleMade,
   buildThingCreated,
@@ -38,10 +40,12 @@ import {
   rowsBecomeDue,
   type Scenario,
   sendAgain,
+  sendTimers,
   startOutage,
   startTogether,
   sweep,
   type Turn,
+  timersBecomeDue,
   visibilityEnds,
 } from "./turns.ts";
 
@@ -82,8 +86,19 @@ export function createRandomScenario(seed: number): Scenario {
     crashes: pick(random, 0, 1, 2),
     faults: pick(random, 0, 1, 2, 3),
   };
-  if (theme === "upgrade" || random() < 0.7) return scenario;
-  return { ...scenario, turns: withProducers(random, scenario.turns) };
+  if (theme === "upgrade") return scenario;
+  if (random() >= 0.7) return { ...scenario, turns: withProducers(random, scenario.turns) };
+  return random() < 0.25 ? withTimer(random, scenario) : scenario;
+}
+
+/** Adds an event that sets a timer. Its time comes, and the timers are sent, at random places. */
+function withTimer(random: Random, scenario: Scenario): Scenario {
+  const payload = pick(random, buildHoldPlaced("h1"), buildPaymentWithTimer("h1"));
+  const skewMilliseconds = pick(random, 0, 5_000, -5_000);
+  const turns = [...scenario.turns];
+  for (const turn of [timersBecomeDue, sendTimers({ skewMilliseconds }), sendTimers(), deliver()])
+    turns.splice(1 + Math.floor(random() * turns.length), 0, turn);
+  return { ...scenario, messages: [...(scenario.messages ?? []), toMessage(payload)], turns };
 }
 
 /**

@@ -5,10 +5,12 @@ import { CRASHING, startImport, startJobs, startMigration } from "./actors.ts";
 import {
   buildCounterRaised,
   buildDocumentAdded,
+  buildHoldPlaced,
   buildNonJsonMessage,
   buildOrderPlaced,
   buildParcelPacked,
   buildPaymentReceived,
+  buildPaymentWithTimer,
   buildPriceQuoted,
   buildSaleMade,
   buildThingCreated,
@@ -39,12 +41,14 @@ import {
   rowsBecomeDue,
   type Scenario,
   sendAgain,
+  sendTimers,
   startOutage,
   startTogether,
   startTwice,
   sweep,
   sweepUntilClaim,
   type Turn,
+  timersBecomeDue,
   visibilityEnds,
   wait,
 } from "./turns.ts";
@@ -679,6 +683,33 @@ const producers = {
   },
 } satisfies Record<string, Scenario>;
 
+const timers = {
+  timer: {
+    messages: [toMessage(buildHoldPlaced("e1")), toMessage(buildHoldPlaced("taken"), INVALID)],
+    turns: [deliver(), sendTimers(), timersBecomeDue, startTwice(sendTimers()), deliver()],
+  },
+  "timers on FIFO": {
+    fifo: true,
+    messages: toMessages(buildHoldPlaced("e1"), buildHoldPlaced("e2")),
+    turns: [
+      deliver(),
+      timersBecomeDue,
+      sendTimers(),
+      sendTimers(),
+      deliver(),
+      sendAgain,
+      deliver(),
+    ],
+  },
+  "timer with Postgres": {
+    messages: [
+      toMessage(buildPaymentWithTimer("e1")),
+      toMessage(buildPaymentWithTimer("e2", CLOSED_ACCOUNT), INVALID),
+    ],
+    turns: [deliver(), timersBecomeDue, sendTimers(), visibilityEnds, deliver()],
+  },
+} satisfies Record<string, Scenario>;
+
 const kinds = {
   recording,
   publishing,
@@ -690,6 +721,7 @@ const kinds = {
   results,
   transactions,
   producers,
+  timers,
 };
 
 export type ScenarioKind = keyof typeof kinds;

@@ -50,7 +50,15 @@ export const NOT_ARRIVED: Response = { kind: "lost", arrives: false };
 
 /** `jobs`, `import` and `migration` run beside the sweep in the sweeper function. */
 export type ProcessKind =
-  "producer" | "consumer" | "subscriber" | "operator" | "sweeper" | "jobs" | "import" | "migration";
+  | "producer"
+  | "consumer"
+  | "subscriber"
+  | "operator"
+  | "sweeper"
+  | "jobs"
+  | "import"
+  | "migration"
+  | "timers";
 
 export interface ProcessOptions {
   /** How far the process's clock is ahead. */
@@ -138,7 +146,7 @@ const INITIAL_THINGS: readonly Row[] = [
 ];
 
 /** Not a full hour, because the sweeper then also looks for misdated rows. */
-const START = Date.UTC(2026, 4, 20, 0, 10);
+export const START = Date.UTC(2026, 4, 20, 0, 10);
 
 /** The data of the simulated services. The world changes it, and the judge reads it. */
 export class State {

@@ -171,7 +171,7 @@ export class Store {
     }
     if (command instanceof BatchGetItemCommand) return this.#batchGet(command.input, circumstances);
     if (command instanceof BatchWriteItemCommand)
-      return this.#batchPut(command.input, circumstances);
+      return this.#batchWrite(command.input, circumstances);
     // What is left is a single Put, Update or Delete.
     const plan = this.#plan(toTransactItem(command));
     const message = "The conditional request failed";
@@ -226,12 +226,18 @@ export class Store {
     };
   }
 
-  #batchPut({ RequestItems = {} }: BatchWriteItemInput, { now, forced, onChange }: Circumstances) {
+  #batchWrite(
+    { RequestItems = {} }: BatchWriteItemInput,
+    { now, forced, onChange }: Circumstances,
+  ) {
     const [[TableName, requests] = ["", []]] = Object.entries(RequestItems);
     const unprocessed = requests.filter((_, index) => forced.has(index));
-    for (const { PutRequest } of requests.filter((request) => !unprocessed.includes(request))) {
-      const change = this.#apply(this.#plan({ Put: { TableName, Item: PutRequest?.Item } }), now);
-      onChange([change]);
+    const processed = requests.filter((request) => !unprocessed.includes(request));
+    for (const { PutRequest, DeleteRequest } of processed) {
+      const write = DeleteRequest
+        ? { Delete: { TableName, Key: DeleteRequest.Key } }
+        : { Put: { TableName, Item: PutRequest?.Item } };
+      onChange([this.#apply(this.#plan(write), now)]);
     }
     return { UnprocessedItems: unprocessed.length > 0 ? { [TableName]: unprocessed } : {} };
   }

@@ -10,8 +10,9 @@ import {
   startProducer,
   startSubscriber,
   startSweeper,
+  startTimers,
 } from "./actors.ts";
-import { toSentEvent } from "./messages.ts";
+import { TIMER_SECONDS, toSentEvent } from "./messages.ts";
 import type { Message } from "./queue.ts";
 import { type Action, type InitialState, NORMAL, type ProcessOptions } from "./state.ts";
 import type { World } from "./world.ts";
@@ -57,6 +58,11 @@ export const sweep =
   (world) =>
     startSweeper(world, options);
 
+export const sendTimers =
+  (options: ProcessOptions = {}): Turn =>
+  (world) =>
+    startTimers(world, options);
+
 /** Runs a sweeper until it has read its rows and is about to claim them. */
 export const sweepUntilClaim: Turn = async (world) => {
   await startSweeper(world);
@@ -100,6 +106,7 @@ export const wait =
 
 export const rowsBecomeDue = wait(limits.sweepGraceSeconds + 1, "pending rows become due");
 export const leasesEnd = wait(limits.sweepLeaseSeconds * 1.25 + 1, "leases end");
+export const timersBecomeDue = wait(TIMER_SECONDS, "timers become due");
 export const quickPausesEnd = wait(7, "the first quick pauses end");
 export const visibilityEnds = wait(limits.visibilitySeconds + 1, "visibility timeouts end");
 

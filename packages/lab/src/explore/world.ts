@@ -12,6 +12,7 @@ import { checkInboxRows } from "./judge/inbox.ts";
 import { Judge } from "./judge/judge.ts";
 import { checkDeletion } from "./judge/messages.ts";
 import { checkSubscriberReceipts, sellLabel } from "./judge/subscriber.ts";
+import { checkTimerWrites } from "./judge/timers.ts";
 import { callSns, callSqs } from "./messaging.ts";
 import {
   createSimulatedAppDatabase,
@@ -42,6 +43,7 @@ const TIMEOUT_SECONDS: Readonly<Record<ProcessKind, number>> = {
   sweeper: limits.sweeperTimeoutSeconds,
   import: limits.sweeperTimeoutSeconds,
   migration: limits.sweeperTimeoutSeconds,
+  timers: limits.sweeperTimeoutSeconds,
   // Shorter than deployed, because a job polls for results until its time is up.
   operator: 7,
   jobs: 12,
@@ -56,6 +58,7 @@ const CHECKS_OF_WRITES = [
   checkInboxRows,
   checkDeadLetters,
   checkSubscriberReceipts,
+  checkTimerWrites,
 ];
 
 /**

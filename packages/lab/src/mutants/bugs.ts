@@ -7,6 +7,7 @@ import { postgresBugs } from "./postgres.ts";
 import { publishingBugs } from "./publishing.ts";
 import { recordingBugs } from "./recording.ts";
 import { subscriberBugs } from "./subscriber.ts";
+import { timerBugs } from "./timers.ts";
 
 /**
  * All planted bugs. Each shows that one of the explorer's checks can fail, so the explorer must
@@ -21,4 +22,5 @@ export const bugs: readonly Bug[] = [
   ...mergingBugs,
   ...subscriberBugs,
   ...commitBugs,
+  ...timerBugs,
 ];

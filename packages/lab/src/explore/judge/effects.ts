@@ -207,6 +207,8 @@ function listExpectedWrites(
   switch (payload.type) {
     case "thing.created":
       return [put(eventId), ...(payload.counter === undefined ? [] : [raise(payload.counter, 1)])];
+    case "hold.placed":
+      return [put(eventId)];
     case "things.replaced":
       return payload.things.map(put);
     case "thing.renamed":
