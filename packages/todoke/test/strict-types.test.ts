@@ -55,7 +55,9 @@ const RESULTS = {
     export const forwarded = todoke.defineEvent({ ...shape, notify: (_, { message }) => ({ body: { all: message.body, one: message.body.id } }) });
     export const handler = todoke.createConsumer({ events: [event] });
     export const checked = todoke.check(Row, { id: "1" }).where(({ id }, { exists }) => exists(id));
-    export const writes = [todoke.mergeable(checked), todoke.unlessSuperseded(checked)];`,
+    export const writes = [todoke.mergeable(checked), todoke.unlessSuperseded(checked)];
+    export const remind = () => todoke.timer(new Date(), event, { id: "1" });
+    export const withTimer = () => [checked, remind()];`,
   "todoke/subscriber": `
     export const handler = todoke.createSubscriber({ on: async () => {} });
     export const events = [todoke.notificationEvent(${NOTIFICATION}), todoke.noticeEvent(${NOTIFICATION})];
