@@ -1,9 +1,7 @@
 // The properties of model.system.postgres.test.ts, with mergeable writes among the other types. These are runs of their
 // own, so that the other types are not rarer there.
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
-import pg from "pg";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { type SqlWorld, startSqlWorld } from "../world.ts";
+import { expect, test } from "vitest";
 import { deliverAll, type Run } from "./deliveries.ts";
 import type { Transaction } from "./faults.ts";
 import {
@@ -19,21 +17,10 @@ import {
   standardWithoutFaults,
   twoGroups,
 } from "./properties.ts";
-import { PURSES_TABLE, withMergeable } from "./purses.ts";
+import { withMergeable } from "./purses.ts";
+import { pool, useModelWorld, world } from "./world.ts";
 
-let world: SqlWorld;
-let pool: pg.Pool;
-beforeAll(async () => {
-  // Its topic and its dead-letter queue accept messages with and without a group.
-  world = await startSqlWorld({ fifo: true });
-  await world.postgres.query(PURSES_TABLE);
-  pool = new pg.Pool({ connectionString: world.relay.url, max: 1 });
-  pool.on("error", () => undefined);
-});
-afterAll(async () => {
-  await pool?.end();
-  await world?.stop();
-});
+useModelWorld();
 
 /** These have the same update, so they merge with each other. */
 const SUMS = ["tip", "tip", "redeem"] as const;

@@ -2,9 +2,7 @@
 // their own, so that the other types are not rarer there.
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { isTimerKey } from "@todoke/core/inbox/timer";
-import pg from "pg";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { type SqlWorld, startSqlWorld } from "../world.ts";
+import { expect, test } from "vitest";
 import { deliverAll, type Observed, type Run } from "./deliveries.ts";
 import type { Transaction } from "./faults.ts";
 import type { Event } from "./model.ts";
@@ -18,21 +16,9 @@ import {
   TIMED_POSTGRES,
   twoGroups,
 } from "./properties.ts";
-import { PURSES_TABLE } from "./purses.ts";
+import { pool, useModelWorld, world } from "./world.ts";
 
-let world: SqlWorld;
-let pool: pg.Pool;
-beforeAll(async () => {
-  // Its topic and its dead-letter queue accept messages with and without a group.
-  world = await startSqlWorld({ fifo: true });
-  await world.postgres.query(PURSES_TABLE);
-  pool = new pg.Pool({ connectionString: world.relay.url, max: 1 });
-  pool.on("error", () => undefined);
-});
-afterAll(async () => {
-  await pool?.end();
-  await world?.stop();
-});
+useModelWorld();
 
 const listReached = (cases: Record<string, boolean>) =>
   Object.entries(cases).flatMap(([name, isReached]) => (isReached ? name : []));
