@@ -58,7 +58,7 @@ test("a loop of timers does not keep it from ending, and nothing looks lost", as
   expect(summary).toMatchObject({ timersWaiting: 1, pending: 0, lost: 0 });
   expect(summary.sentByTimers).toBeGreaterThanOrEqual(100);
   expect(summary.announced).toBe(summary.sentByTimers);
-}, 240_000);
+});
 
 const repeating = { id: "loop", at: PAST, repeats: 1_000_000, everyMilliseconds: 1 };
 
