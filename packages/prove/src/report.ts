@@ -98,7 +98,7 @@ export function toReport({ account, version, minutes }: Run, findings: Findings)
     `${allLines.filter(({ result }) => result === wanted).length} ${wanted}`;
   const place = account.isAws
     ? `This run was on AWS, in ${account.region}.`
-    : "This was a rehearsal on stand-ins, NOT on AWS. It confirms nothing about AWS.";
+    : "This was a rehearsal on emulators, NOT on AWS. It confirms nothing about AWS.";
   const lines = [
     `Todoke ${version}, ${new Date().toISOString().slice(0, 10)}, ${minutes} min`,
     place,
