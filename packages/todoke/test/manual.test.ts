@@ -1,4 +1,4 @@
-import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { root } from "@todoke/testing/root";
@@ -15,11 +15,22 @@ function targetsIn(folder: string): string[] {
   });
 }
 
-test("in the packed file, each link of the manual leads to a file", () => {
+/** @returns a temporary folder with the manual, as a build has it */
+function copyToTemporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), "todoke-manual-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   copyManual(root, folder);
+  return folder;
+}
 
+test("the packed file has every folder of the manual, but no decision records", () => {
+  const entries = readdirSync(join(copyToTemporaryFolder(), "docs"), { withFileTypes: true });
+  const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+  expect(folders.sort()).toEqual(["images", "recipes", "upgrades"]);
+});
+
+test("in the packed file, each link of the manual leads to a file", () => {
+  const folder = copyToTemporaryFolder();
   const targets = targetsIn(folder);
   expect(targets).toContain(join("docs", "limits.md"));
   expect(targets.filter((target) => !existsSync(join(folder, target)))).toEqual([]);
