@@ -21,6 +21,13 @@ test("the table of modules has exactly the package's exports", () => {
   expect(documented.sort()).toEqual(exported.names.sort());
 });
 
+// The next test does not notice a value without fields or arguments, such as an error class.
+test("each exported value has a section of its own", () => {
+  const headings = sections.map(({ name }) => name);
+  expect(exported.values).toContain("WriteRefused");
+  expect(exported.values.filter((name) => !headings.includes(name))).toEqual([]);
+});
+
 test("each section has exactly the fields and the arguments that the package has", () => {
   const documented = sections.flatMap(({ name: section, text }) => {
     // `jwt.issuer` is the field issuer, and `load(payload, context)` the field load.

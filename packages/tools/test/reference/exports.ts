@@ -48,6 +48,8 @@ const virtualFiles = {
 export interface Exports {
   /** Each exported value and type, as "todoke/send: webhook". */
   readonly names: string[];
+  /** Each exported function, class and constant, as "webhook". */
+  readonly values: string[];
   /** Each field, as "webhook: secret", and each function with its number of arguments, as "webhook: webhook(2)". */
   readonly entries: string[];
   /** The given sections whose name the package has. */
@@ -80,7 +82,7 @@ export function inCall(checker: Project["checker"], type: Type): Type | undefine
 }
 
 function exportsOf({ program, checker }: Project, sections: readonly string[]): Exports {
-  const found: Exports = { names: [], entries: [], sections: new Set() };
+  const found: Exports = { names: [], values: [], entries: [], sections: new Set() };
   const seen = new Set<string>();
 
   /** The same declaration, or the same path in another member of a union, counts once. */
@@ -160,6 +162,7 @@ function exportsOf({ program, checker }: Project, sections: readonly string[]): 
   });
   values.sort((a, b) => sections.indexOf(a.name) - sections.indexOf(b.name));
   for (const { name, type } of values) {
+    found.values.push(name);
     visit(type, [name], true);
     // The fields of a class, also if it has no constructor of its own.
     const [construct] = type ? checker.getSignaturesOfType(type, SignatureKind.Construct) : [];
