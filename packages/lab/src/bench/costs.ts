@@ -86,7 +86,7 @@ export async function* measureCosts({
   await consume(1);
   const single = await countCalls(system, () => consume(1));
   const batch = await countCalls(system, () => consume(limits.batchSize));
-  // The case "one event, every second" has two parts: one event's share of the counters' writes, of
+  // The case with a steady rate has two parts: one event's share of the counters' writes, of
   // which each takes one unit, and the calls of one invocation without those on Ops.
   const counterWritesPerEvent = await countCounterWritesPerEvent();
   const steady = {
@@ -97,8 +97,8 @@ export async function* measureCosts({
   await countCalls(system, () => consume(1), 1, steady, isOnOps);
   yield buildCostTable("one invocation", "dollars per million events", [
     buildPerMillionRow("ten events", batch, limits.batchSize, SECONDS.batch),
-    buildPerMillionRow("one event", single, 1, SECONDS.single),
-    buildPerMillionRow("one event, every second", steady, 1, SECONDS.single),
+    buildPerMillionRow("one event, after an idle time", single, 1, SECONDS.single),
+    buildPerMillionRow("one event, at a steady rate of one a second", steady, 1, SECONDS.single),
   ]);
 
   yield await measureNotificationCosts(folder);

@@ -101,7 +101,7 @@ export const RerunJob = ReplayJob.extend({
     .literal("subscriber.rerun")
     .describe(
       "For admins. Runs the handler again for events that the subscriber has handled, unless it has called `once` or `remember`. " +
-        "Mails and other calls are repeated, with the same idempotency key.",
+        "Emails and other calls are repeated, with the same idempotency key.",
     ),
   confirmed: common.confirmed
     .unwrap()

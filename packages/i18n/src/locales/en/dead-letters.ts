@@ -109,7 +109,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   rolled_back: {
     title: "Rolled back by the producer",
     means:
-      "The event was sent with `tx`, and the consumer found no commit. Todoke has discarded it, so it is open only after a restore.",
+      "The event was sent with `tx`, and the consumer found no commit of that transaction. Todoke discards such a dead letter automatically. If it is open, an operator or the sweeper has restored it.",
     action:
       "If the producer has rolled back, do nothing. If the consumer's `database` was the wrong one, fix it, then restore and redrive. A redrive checks the commit again, and discards an event that was really rolled back.",
   },

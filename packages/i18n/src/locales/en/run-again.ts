@@ -24,7 +24,7 @@ export const words = {
     subscriber: "Subscriber",
     choose: "Choose a subscriber",
     repeats:
-      "The whole handler runs again. Mails and other calls are repeated. So are writes with your app's own client.",
+      "The whole handler runs again. Emails and other calls are repeated. So are writes with your app's own client.",
     sameKey:
       "The idempotency key stays the same, so a service that has seen it may ignore the call.",
     wrongRows:
