@@ -25,7 +25,7 @@ import { transaction } from "../src/pg.ts";
 
 const [CHECK = "", MARK = ""] = block(
   "recipes/replace-a-handler.md",
-  "npx todoke mark-applied",
+  "npx todoke mark-applied applied.csv",
 ).split("\n");
 
 let postgres: TestPostgres;
