@@ -157,6 +157,7 @@ const requestOf = {
       customer: { admin_graphql_api_id: "gid://shopify/Customer/1" },
       financial_status: "paid",
       currency: currency.toUpperCase(),
+      current_total_price: `${amount}.00`,
       total_price: `${amount}.00`,
       test: !isLive,
     };
@@ -437,6 +438,7 @@ describe("Shopify", () => {
     email: "",
     test: false,
     currency: "JPY",
+    current_total_price: "500.00",
     total_price: "500.00",
   };
   const change = { "x-shopify-event-id": "E-1", "x-shopify-triggered-at": "2026-05-20T00:00:00Z" };
@@ -458,7 +460,11 @@ describe("Shopify", () => {
       deliver(shopifyOrderPaid, request(id, {}, { admin_graphql_api_id: id, ...more }));
     await pay("O-1", {});
     await pay("O-2", { customer: { admin_graphql_api_id: "C-2" } });
-    for (const invalid of [{ customer: null }, { total_price: "" }, { total_price: "0.50" }]) {
+    for (const invalid of [
+      { customer: null },
+      { current_total_price: "" },
+      { current_total_price: "0.50" },
+    ]) {
       expect(await pay("O-3", invalid)).toBe("schema_failed");
     }
     expect(await balances()).toEqual([500, 500]);
@@ -467,7 +473,8 @@ describe("Shopify", () => {
   test("an operator books the difference of an order that has grown", async () => {
     const { shopifyOrderPaid } = await loadPage("production");
     await deliver(shopifyOrderPaid, request("W-1"));
-    await deliver(shopifyOrderPaid, request("W-2", {}, { total_price: "600.00" }));
+    const grown = { current_total_price: "600.00", total_price: "600.00" };
+    await deliver(shopifyOrderPaid, request("W-2", {}, grown));
     const [letter] = await world.deadLetters();
     const fixed = await loadPage("production", (code) =>
       code.replace(
