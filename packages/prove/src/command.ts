@@ -108,7 +108,7 @@ async function main(): Promise<number> {
   const file = join(repository, `proof-${stage}.txt`);
   writeFileSync(file, report);
   print(
-    `The report is in ${relative(process.cwd(), file)}. It has no account id, so you can send it to us.`,
+    `The report is in ${relative(process.cwd(), file)}. It has no account id, so please attach it to a new GitHub issue in this repository.`,
   );
   if (signals.stop.aborted && findings.evidence === undefined) return 130;
   return chooseExitStatus(findings);
