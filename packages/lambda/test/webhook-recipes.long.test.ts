@@ -75,7 +75,7 @@ async function loadPage(stage: string, edit = (code: string) => code) {
     recipe("webhook-provider", "const billing").replace("const billing", "export const own"),
     `export const gitlabOptions = { ${recipe("payjp-gitlab", "overrideType:")} };`,
     `export const payjpOptions = { events: [payjpCharged], ${recipe("payjp-gitlab", "ignore:")} };`,
-    `export const { ignore, overrideType } = { ${recipe("webhook-ignore", "ignore:")} ${recipe("webhook-provider", "overrideType:")} };`,
+    `export const { ignore, overrideType } = { ${block("webhooks.md", "ignore:")} ${recipe("webhook-provider", "overrideType:")} };`,
   ]
     .join("\n")
     .replaceAll('import { Resource } from "sst";', "")

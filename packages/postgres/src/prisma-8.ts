@@ -6,4 +6,4 @@ export function isPrisma8(client: unknown): boolean {
   return orm !== undefined && typeof execute === "function";
 }
 
-export const PRISMA_8_RECIPE = 'See "Prisma 8" in node_modules/todoke/docs/postgres.md';
+export const PRISMA_8_RECIPE = "See node_modules/todoke/docs/recipes/prisma-8.md";

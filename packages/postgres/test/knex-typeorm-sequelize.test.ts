@@ -76,7 +76,7 @@ beforeAll(async () => {
   if (!existsSync(join(folder, "src/main.ts"))) await installPackages(folder, PACKAGES);
   for (const file of ["src/pg-client.ts", "src/place-order.ts"])
     writeInto(folder, file, block(RECIPE, `// ${file}`));
-  writeInto(folder, "src/shapes.ts", block("recipes/shapes.md", "// src/shapes.ts"));
+  writeInto(folder, "src/shapes.ts", block("sending.md", "// src/shapes.ts"));
   writeInto(folder, "src/main.ts", MAIN);
   world = await startSqlWorld();
   pool = new Pool({ connectionString: world.postgres.url });

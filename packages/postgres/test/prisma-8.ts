@@ -97,7 +97,7 @@ export async function installPrisma8(url: string): Promise<string> {
     const code = block("recipes/prisma-8.md", `// ${file}`);
     writeInto(folder, file, code);
   }
-  writeInto(folder, "src/shapes.ts", block("recipes/shapes.md", "// src/shapes.ts"));
+  writeInto(folder, "src/shapes.ts", block("sending.md", "// src/shapes.ts"));
   const receipts = block("recipes/prisma-8.md", "model TodokeReceipt");
   writeInto(folder, "src/prisma/contract.prisma", models + receipts);
   await shell(folder, `node emit.mjs; node init.mjs "${url}"; ${TSC}`);

@@ -98,6 +98,24 @@ describe.each(VERSIONS)("Drizzle $name", ({ drizzle, withSst }) => {
     ).rejects.toThrow(/balance 5300\n--migrate: the command failed \(3\)/);
   });
 
+  test.runIf(withSst)("a pool for a database outside SST reaches PGlite too", async () => {
+    const [link] = /link: \[new sst\.Secret[^`]+/.exec(readDocsPage("postgres.md")) ?? [];
+    onTestFinished(() => copy("src/db.ts", "sst.config.ts"));
+    onTestFinished(() => rmSync(join(app, "src/pool.ts")));
+    copy("src/pool.ts");
+    writeInto(
+      app,
+      "src/db.ts",
+      `import { drizzle } from "drizzle-orm/node-postgres";
+      import { pool } from "./pool.ts";
+      export const db = drizzle({ client: pool });`,
+    );
+    const config = code("// sst.config.ts").replace("link: [database], vpc }", `${link} }`);
+    writeInto(app, "sst.config.ts", config);
+    const output = await run(`${code("npx todoke start").trim()} --fresh`);
+    expect(output).toMatch(/embedded PGlite.*recorded +2/s);
+  });
+
   test("it adds to the existing data in the database of DATABASE_URL", async () => {
     rmSync(join(app, ".todoke"), { recursive: true, force: true });
     const output = await run(code("npx todoke start"), postgres.url);

@@ -1,5 +1,5 @@
-// Runs the examples of docs/sending.md and its recipes, and the mail of docs/subscribers.md, from the installed package.
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+// Runs the examples of docs/sending.md and its recipes, and the email and the follow-up of docs/subscribers.md, from the installed package.
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { close, listen } from "@todoke/local/base/server";
@@ -25,15 +25,6 @@ await placeOrder(pool, "O-1", 500);
 await placeOrder(pool, "O-2", 500).catch((error) => console.log(error.code));
 await pool.end();`;
 
-/** Sends a follow-up with a shape. */
-const REORDER = `
-import { createSubscriber } from "todoke/subscriber";
-import { orderPlacedShape } from "./shapes.ts";
-import type { invoicePaid } from "./events.ts";
-export const handler = createSubscriber<[typeof invoicePaid]>({
-  on: { "invoice.paid": ({ eventId }, { send }) => send(orderPlacedShape, { orderId: eventId }) },
-});`;
-
 /** The recipe's mail inside `remember`, and then a second call to the same service. */
 const TWO_MAILS = block("subscribers.md", "// src/mail.ts")
   .replace("sales@", "office@")
@@ -57,14 +48,15 @@ beforeAll(async () => {
   const pages = {
     "src/payments.ts": "sending.md",
     "src/checkout.ts": "sending.md",
-    "src/shapes.ts": "recipes/shapes.md",
+    "src/shapes.ts": "sending.md",
     "src/place-order.ts": "recipes/send-with-a-commit.md",
     "src/mail.ts": "subscribers.md",
+    "src/reorder.ts": "subscribers.md",
   };
   for (const [file, name] of Object.entries(pages)) writeInto(app, file, block(name, `// ${file}`));
   writeInto(app, "src/two-mails.ts", TWO_MAILS);
   writeInto(app, "src/produce.ts", PRODUCER);
-  writeInto(app, "src/reorder.ts", REORDER);
+  appendFileSync(join(app, "src/checkout.ts"), block("sending.md", "await send"));
   const consumer = block("recipes/send-with-a-commit.md", "import { createConsumer")
     .replace("todoke/drizzle", "todoke/pg")
     .replace("database(db)", "database(pool)")
@@ -122,7 +114,7 @@ test("with plain pg, only the order that commits is published", async () => {
   expect(await postgres.query("select * from orders")).toEqual([{ id: "O-1", yen: 500 }]);
 });
 
-const ids = ["I-1", "I-2", "I-3"];
+const ids = ["I-1", "I-3", "I-4", "I-5"];
 
 test("the route and the script send invoices, and each gets a follow-up from a shape", async () => {
   const post = async (yen: number) => {

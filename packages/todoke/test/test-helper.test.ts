@@ -26,31 +26,6 @@ function createApp(files: Readonly<Record<string, string>>) {
   return { folder, node };
 }
 
-const CHARGES_TEST = `
-import { tryConsumer } from "todoke/test";
-import { defineEvent } from "todoke";
-import { expect, test } from "vitest";
-import * as z from "zod";
-import { chargeRequested } from "./charges.ts";
-
-const filled = defineEvent({
-  type: "filled",
-  schema: z.object({ id: z.string() }),
-  eventId: ({ id }) => id,
-  write: () => [{ Update: { TableName: "Billing", Key: { pk: "wallet#W" }, UpdateExpression: "ADD yen :yen", ExpressionAttributeValues: { ":yen": 100 } } }],
-});
-const fill = (id: string) => ({ body: { type: "filled", data: { id } } });
-const order = (orderId: string) => ({ body: { type: "charge.requested", data: { orderId, walletId: "W", yen: 60 } } });
-
-test("a declined order stays declined after a top-up", async () => {
-  const messages = [fill("first"), order("A"), order("B"), fill("second"), order("B")];
-  const { events, rows } = await tryConsumer({ events: [filled, chargeRequested] }, messages);
-  const results = events.slice(1, 3).map((event) => JSON.parse(Object(event).notification.body).result);
-  expect(results).toEqual(["charged", "declined"]);
-  expect(events[4]?.outcome).toBe("duplicate");
-  expect(rows).toEqual([{ pk: "wallet#W", yen: 140 }]);
-});`;
-
 /** The examples of the README, of a busy row, of retries and of a deleted row. */
 const EXAMPLES_TEST = `
 import { tryConsumer, tryEvent } from "todoke/test";
@@ -115,15 +90,13 @@ test("the docs' definitions compile, and their tests pass silently without links
       block("testing.md", "// src/events.test.ts") + readContinuations("recipes/test-messages.md"),
     "src/statistics.ts": block("subscribers.md", "// src/statistics.ts"),
     "src/statistics.test.ts": block("testing.md", "// src/statistics.test.ts"),
-    "src/charges.ts": block("recipes/charge-or-decline.md", "// src/charges.ts"),
-    "src/charges.test.ts": CHARGES_TEST,
     "src/sst-env.d.ts":
       'import "sst"; declare module "sst" { interface Resource { Billing: { name: string } } }',
     "tsconfig.json": JSON.stringify({ extends: join(root, "tsconfig.json"), include: ["src"] }),
   });
   const { stdout, stderr } = node("node_modules/vitest/vitest.mjs", "run", "--no-cache");
   expect(stderr).toBe("");
-  expect(stdout).toContain("9 passed (9)");
+  expect(stdout).toContain("8 passed (8)");
   expect(await shell(folder, TSC)).toBe("");
 });
 

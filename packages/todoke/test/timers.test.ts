@@ -1,4 +1,4 @@
-// Runs the code of docs/timers.md from the installed package, and the switch from the recipe of 0.8.
+// Runs the timers of docs/timers.md and docs/postgres.md from the installed package, and the switch from the recipe of 0.8.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,7 +12,6 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Running, startTodoke, todoke } from "./command.ts";
 import { checkTypes, installInto } from "./install.ts";
 
-const PAGE = "timers.md";
 const app = mkdtempSync(join(tmpdir(), "todoke-timers-"));
 const patiently = { timeout: 120_000, interval: 300 };
 const HOUR = 3_600_000;
@@ -77,9 +76,12 @@ let api: string;
 beforeAll(async () => {
   await installInto(app, ["vitest", "pg", "@types/pg", "@types/node"]);
   postgres = await startPostgres();
-  await postgres.query(block(PAGE, "create table plans"));
-  for (const name of ["holds", "holds.test", "bookings", "renewals", "planner"]) {
-    writeInto(app, `src/${name}.ts`, block(PAGE, `// src/${name}.ts`));
+  await postgres.query(block("postgres.md", "create table plans"));
+  for (const name of ["holds", "holds.test", "bookings"]) {
+    writeInto(app, `src/${name}.ts`, block("timers.md", `// src/${name}.ts`));
+  }
+  for (const name of ["renewals", "planner"]) {
+    writeInto(app, `src/${name}.ts`, block("postgres.md", `// src/${name}.ts`));
   }
   const copied = join(import.meta.dirname, "released/0.8/frozen/app/src/timers.ts");
   writeInto(app, "src/timers.ts", readFileSync(copied, "utf8"));

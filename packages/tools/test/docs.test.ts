@@ -152,6 +152,11 @@ test("no page of the manual sends its reader to an ADR", () => {
   expect(manual.filter((page) => linksOf(page).some((link) => link.includes("adr/")))).toEqual([]);
 });
 
+// With `import { z }`, a bundler keeps all of Zod, with its messages in every language.
+test("each example imports Zod as a namespace", () => {
+  expect(pages.filter((page) => /^ *import \{ z \} from/m.test(read(page)))).toEqual([]);
+});
+
 test("no page installs Todoke from the registry, where it does not exist", () => {
   expect(pages.filter((page) => /(install|add| i) (\S+ )*todoke(\s|`|@)/.test(read(page)))).toEqual(
     [],

@@ -127,7 +127,7 @@ const notifications = {
   /** For `event_id` and `event_type`. */
   body_field_overwritten: ({ name }: Parts<"name">) =>
     `body has its own ${name}, which Todoke overwrites. Rename that field`,
-  /** Only for an event that another has caused. See [chains that Todoke cannot count](recipes/follow-ups.md#chains-that-todoke-cannot-count). */
+  /** Only for an event that another has caused. See [chains that Todoke cannot count](recipes/chains.md). */
   notification_without_depth: () =>
     "The notification is too large to carry the depth of its chain, so Todoke cannot end a loop through it. Send less in notify()",
 };
@@ -184,13 +184,13 @@ const subscribers = {
   /** With an undelivered queue, it is moved there. See [Remove a handler](changing-events.md#remove-a-handler). */
   handler_removed: () =>
     "A notification was retrying, and is skipped because its handler is gone. If the handler has moved without guards, send the event to its new subscriber. Otherwise add the handler again, and send it the event",
-  /** It compares with the first 20 events that were sent. See [chains](recipes/follow-ups.md). */
+  /** It compares with the first 20 events that were sent. See [chains](subscribers.md#send-a-follow-up-event). */
   follow_up_id_changed: ({ type }: Parts<"type">) =>
     `A retry has sent ${type} with another id than before, so the consumer applies both. Build the id only from the notification and the result of remember()`,
-  /** See [chains that Todoke cannot count](recipes/follow-ups.md#chains-that-todoke-cannot-count). */
+  /** See [chains that Todoke cannot count](recipes/chains.md). */
   depth_unknown: () =>
     "This notification or an earlier one has no room for the depth of its chain, so Lambda may stop steady follow-ups as a loop. Return at most seven attributes from notify(), or five with a trace. If its size is near the limit, send less",
-  /** See [chains that Todoke cannot count](recipes/follow-ups.md#chains-that-todoke-cannot-count). */
+  /** See [chains that Todoke cannot count](recipes/chains.md). */
   follow_up_without_depth: ({ type }: Parts<"type">) =>
     `The message of ${type} has no room for the depth of its chain, so Lambda may stop steady follow-ups as a loop. Pass at most nine attributes to send(). If its size is near the queue's limit, send less`,
   /** A correct handler can do this too. See [Try refused rows again](configuration.md#try-refused-rows-again). */
@@ -232,7 +232,7 @@ const subscribers = {
 };
 
 const retries = {
-  /** For a function with its own `role`. See [retries](retries.md#quick-retries). */
+  /** For a function with its own `role`. See [retries](retries.md#backoff). */
   quick_retry_denied: () =>
     "The function may not change the visibility of its messages, so each retry waits for the queue's visibility timeout. Allow sqs:ChangeMessageVisibility on its queue. If you do not use RetryAfter, you can instead set quickRetries to false",
   /** Only under `sst dev`. If the clock leaves an invocation no time, its events are retried. */

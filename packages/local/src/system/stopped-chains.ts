@@ -40,5 +40,5 @@ function describeStoppedChain(functionName: string, chain: Chain): string {
   const through =
     others.length > 0 ? `, through ${others.map(formatFunctionName).join(" and ")}` : "";
   const result = isConsumer(functionName) ? "a dead letter (too_many_receives)" : "undelivered";
-  return `Stopped a chain of events that has invoked ${formatFunctionName(functionName)} ${MAX_INVOCATIONS} times${through}. Lambda stops it too, because it looks like a loop. Each message of that batch becomes ${result}. A batch shares one count, so steady traffic can cause this too. See "Chains that Todoke cannot count" in docs/subscribers.md.`;
+  return `Stopped a chain of events that has invoked ${formatFunctionName(functionName)} ${MAX_INVOCATIONS} times${through}. Lambda stops it too, because it looks like a loop. Each message of that batch becomes ${result}. A batch shares one count, so steady traffic can cause this too. See docs/recipes/chains.md.`;
 }

@@ -13,7 +13,7 @@ const SHARED_FILES = {
   "src/events.ts": "docs/getting-started.md",
   "src/api.ts": "docs/webhooks.md",
   "src/schema.ts": "docs/postgres.md",
-  "src/shapes.ts": "docs/recipes/shapes.md",
+  "src/shapes.ts": "docs/sending.md",
   "src/statistics.ts": "docs/subscribers.md",
 };
 
