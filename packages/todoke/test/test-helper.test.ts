@@ -59,7 +59,7 @@ test("each answer of the service has the outcome of its comment", async () => {
   expect((await answer(200)).notification?.body).toContain('"address":"Kyoto"');
   await expect(answer(400)).rejects.toMatchObject({ reason: "given_up" });
   await expect(answer(429)).rejects.toMatchObject({ name: "Error", cause: { name: "RetryAfter" } });
-  await expect(answer(503)).rejects.toMatchObject({ name: "Error", cause: { message: "The service answered 503" } });
+  await expect(answer(503)).rejects.toMatchObject({ name: "Error", cause: { message: "The service responded with 503" } });
 });
 
 test("a late update does not fill a row that keeps the time of its deletion", async () => {
