@@ -41,7 +41,7 @@ beforeAll(async () => {
   system = await startTodoke(app, `--fresh --dashboard-port ${port}`);
   clients = createClients(`http://127.0.0.1:${system.port}`);
   const page = await import(pathToFileURL(join(app, "web/buy.ts")).href);
-  buy = (order) => page.buy(system.urlOf("Shop"), order);
+  buy = (order) => page.buy(system.urlOf("ShopApi"), order);
 });
 afterAll(async () => {
   clients?.dynamodb.destroy();
@@ -94,11 +94,13 @@ test("a double click charges once, and a declined order stays declined", async (
 
 test("an invalid order gets a 400, and a failed poll does not end the polling", async () => {
   await expect(buy(newOrder("C-3", -1))).rejects.toThrow("failed with 400");
+  const cutOff = new ReadableStream({ start: (body) => body.error(new TypeError("terminated")) });
   const send = globalThis.fetch;
   const failing = vi
     .spyOn(globalThis, "fetch")
     .mockImplementationOnce(send)
     .mockRejectedValueOnce(new TypeError("fetch failed"))
+    .mockResolvedValueOnce(new Response(cutOff))
     .mockResolvedValueOnce(new Response("Internal Server Error", { status: 500 }));
   onTestFinished(() => failing.mockRestore());
   expect(await buy(newOrder("C-3", 1))).toBe("declined");
@@ -119,17 +121,26 @@ test("the polling ends while the consumer is paused, and the order is charged la
   expect(await readBalance("C-4")).toBe(0);
 });
 
-test("a coding agent's command runs beside the developer's system, and reports a dead letter", async () => {
-  await payIn("C-5", 100);
-  const events = [newOrder("C-5", 1), newOrder("C-5", 0.5)];
-  const lines = events.map((data) => JSON.stringify({ type: "charge.requested", data }));
-  writeInto(app, "events.jsonl", lines.join("\n"));
+/** @returns the JSON summary and all output */
+async function runAgentsCommand(order: object) {
+  writeInto(app, "events.jsonl", JSON.stringify({ type: "charge.requested", data: order }));
   const command = block("agents.md", "npx todoke").replace("npx todoke", "").trim();
   const { status, stdout, output } = await todoke(app, command).ended;
   expect(status, output).toBe(0);
-  // Each delivery of the invalid event is a dead letter.
-  expect(JSON.parse(stdout)).toMatchObject({ recorded: 1, letters: 3, undelivered: 0 });
+  return { summary: JSON.parse(stdout), output };
+}
+
+test("a coding agent's command passes, and leaves the developer's running system alone", async () => {
+  await payIn("C-5", 100);
+  const { summary, output } = await runAgentsCommand(newOrder("C-5", 1));
+  expect(summary).toMatchObject({ recorded: 1, letters: 0, undelivered: 0 });
+  expect(output).not.toMatch(/warning/i);
   expect(await readBalance("C-5")).toBe(100);
+});
+
+test("that command counts each delivery of an invalid event as a dead letter", async () => {
+  const { summary } = await runAgentsCommand(newOrder("C-5", 0.5));
+  expect(summary).toMatchObject({ recorded: 0, letters: 3 });
 });
 
 test("the examples compile", () => checkTypes(app, { target: "esnext", types: ["node"] }));

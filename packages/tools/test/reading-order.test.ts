@@ -16,8 +16,9 @@ const introduced: Record<string, string[]> = {
   "timers.md": ["due event", "`recordedAt`"],
 };
 
-test("no page of Start or Build uses a term before the page that introduces it", () => {
-  const findFirstUse = (term: string) => pages.find((page) => readDocsPage(page).includes(term));
+test("each of these terms first appears on the page that introduces it", () => {
+  const findFirstUse = (term: string) =>
+    pages.find((page) => readDocsPage(page).toLowerCase().includes(term.toLowerCase()));
   const misplaced = Object.entries(introduced).flatMap(([page, terms]) =>
     terms.filter((term) => findFirstUse(term) !== page).map((term) => [term, findFirstUse(term)]),
   );

@@ -174,7 +174,7 @@ export function warnOfSharedTopic(name: string, topic: sst.aws.SnsTopic): void {
     const first = publishers.get(arn);
     if (first === undefined) return void publishers.set(arn, name);
     warn(
-      `${first} and ${name} publish to one topic. If both record an event with the same type and id, subscribers handle only one. Give each component its own types or ids: see "Two components on one topic" in docs/subscribers.md of Todoke.`,
+      `${first} and ${name} publish to one topic. If both record an event with the same type and id, subscribers handle only one. Give each component its own types or ids: see "Two components on one topic" in docs/guarantees.md of Todoke.`,
     );
   });
 }
