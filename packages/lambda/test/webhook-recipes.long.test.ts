@@ -405,7 +405,7 @@ describe("Express's recipe", () => {
     const late = payment(500, { livemode: true }, origin);
     const event = await late.clone().json();
     const url = `${origin}/webhooks/stripe`;
-    await expect(postMissed(url, "whsec_other", event)).rejects.toThrow("answered 401");
+    await expect(postMissed(url, "whsec_other", event)).rejects.toThrow("responded with 401");
     const posted = postMissed(url, secret, event).then(() => new Response());
     expect(await consume(handler, await queued(posted))).toBe("recorded");
     expect(await consume(handler, await queued(fetch(late)))).toBe("skipped");

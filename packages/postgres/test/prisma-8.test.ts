@@ -145,14 +145,14 @@ test("sent with the commit: the order and its event commit together, or not at a
 
 test("send refuses Prisma's own tx and db, and names the recipe", async () => {
   const { send, records } = createQueue(world);
-  const advice = /comes from Prisma 8, so nothing was sent.*docs\/postgres\.md/;
+  const advice = /comes from Prisma 8, so nothing was sent.*docs\/recipes\/prisma-8\.md/;
   await expect(app.db.transaction((tx) => send(tx, invoice()))).rejects.toThrow(advice);
   await expect(send(app.db, invoice())).rejects.toThrow(advice);
   expect(records).toEqual([]);
 });
 
 test("todoke/prisma names Prisma 8 and the recipe, and reports no outage", async () => {
-  const advice = /client of Prisma 8.*todoke\/pg.*docs\/postgres\.md/;
+  const advice = /client of Prisma 8.*todoke\/pg.*docs\/recipes\/prisma-8\.md/;
   const deliver = world.consumer(() => prisma7.transaction(Object(app.db), () => undefined));
   expect(await deliver([invoice()])).toMatchObject([
     { reason: "definition_failed", detail: expect.stringMatching(advice) },
