@@ -46,9 +46,16 @@ interface Recipes {
   readonly time: ZodType<string>;
 }
 
-export async function loadRecipes(): Promise<Recipes> {
+/**
+ * Imports code that continues `src/events.ts` of "Getting started".
+ *
+ * @returns its exports, and all of its definitions in `events`
+ */
+export async function importEventsFile<Exports extends Pick<Recipes, "events">>(
+  file: string,
+): Promise<Exports> {
   // test-helper.test.ts runs and type-checks the code unchanged. Here it must not load links.
-  const code = buildEventsFile()
+  const code = file
     .replaceAll('"todoke"', '"@todoke/core"')
     .replaceAll("Resource.Billing.name", '"Billing"');
   const folder = await mkdtemp(join(import.meta.dirname, ".page-"));
@@ -63,3 +70,5 @@ export async function loadRecipes(): Promise<Recipes> {
     await rm(folder, { recursive: true });
   }
 }
+
+export const loadRecipes = (): Promise<Recipes> => importEventsFile(buildEventsFile());

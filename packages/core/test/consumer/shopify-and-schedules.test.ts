@@ -1,13 +1,11 @@
 // The code of docs/recipes/shopify.md and docs/recipes/schedules.md, from a message to its rows.
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { runInNewContext } from "node:vm";
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
 import { processBatch } from "@todoke/core/consumer/process";
 import { createRegistry, type EventType } from "@todoke/core/definition/event";
 import { buildMessage } from "@todoke/testing/domain";
 import { block } from "@todoke/testing/manual";
+import { importEventsFile } from "@todoke/testing/page-code";
 import { startWorld, type World } from "@todoke/testing/world";
 import { beforeEach, describe, expect, test } from "vitest";
 
@@ -21,23 +19,13 @@ beforeEach(async () => {
 });
 
 /** @returns the definitions of this code, which continues `src/events.ts` of "Getting started" */
-async function loadDefinitions(code: string): Promise<EventType[]> {
-  const file =
-    `${block("getting-started.md", "// src/events.ts")} const isTestStage = false; ${code}`
-      .replaceAll('"todoke"', '"@todoke/core"')
-      .replaceAll("Resource.Billing.name", '"Billing"');
-  const folder = await mkdtemp(join(import.meta.dirname, ".page-"));
-  try {
-    await writeFile(join(folder, "page.ts"), file);
-    const page = await import(pathToFileURL(join(folder, "page.ts")).href);
-    return Object.values<EventType>(page).filter((exported) => "read" in exported);
-  } finally {
-    await rm(folder, { recursive: true });
-  }
+async function loadDefinitions(code: string): Promise<readonly EventType[]> {
+  const start = block("getting-started.md", "// src/events.ts");
+  return (await importEventsFile(`${start} const isTestStage = false; ${code}`)).events;
 }
 
 /** @returns the event's outcome, or its dead letter's reason */
-async function deliver(definitions: EventType[], body: string) {
+async function deliver(definitions: readonly EventType[], body: string) {
   const { events } = await processBatch([buildMessage(body)], () => 60_000, {
     ...world.processor,
     registry: createRegistry(definitions),
