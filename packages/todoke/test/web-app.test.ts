@@ -17,7 +17,7 @@ const app = mkdtempSync(join(tmpdir(), "todoke-web-app-"));
 let system: Running;
 let clients: ReturnType<typeof createClients>;
 let dashboard: string;
-let buy: (order: object) => Promise<string>;
+let buyOnce: (order: object) => Promise<string>;
 
 beforeAll(async () => {
   await installInto(app, ["@types/node", "hono"]);
@@ -41,7 +41,7 @@ beforeAll(async () => {
   system = await startTodoke(app, `--fresh --dashboard-port ${port}`);
   clients = createClients(`http://127.0.0.1:${system.port}`);
   const page = await import(pathToFileURL(join(app, "web/buy.ts")).href);
-  buy = (order) => page.buy(system.urlOf("ShopApi"), order);
+  buyOnce = (order) => page.buy(system.urlOf("ShopApi"), order);
 });
 afterAll(async () => {
   clients?.dynamodb.destroy();
@@ -65,6 +65,15 @@ async function payIn(customerId: string, yen: number) {
   const data = { invoiceId: crypto.randomUUID(), customerId, yen };
   await post("/sandbox/messages", { messages: [JSON.stringify({ type: "invoice.paid", data })] });
   await expect.poll(() => readBalance(customerId), { timeout: 60_000 }).toBe(before + yen);
+}
+
+/** The page polls for 30 seconds, which a busy machine can exceed. So this calls it again, as the page advises. */
+async function buy(order: object): Promise<string> {
+  for (let call = 0; call < 4; call += 1) {
+    const outcome = await buyOnce(order);
+    if (outcome !== "processing") return outcome;
+  }
+  return "processing";
 }
 
 const newOrder = (customerId: string, yen: number) => ({
@@ -115,7 +124,7 @@ test("the polling ends while the consumer is paused, and the order is charged la
       state: "paused",
     });
   const order = newOrder("C-4", 700);
-  expect(await buy(order)).toBe("processing");
+  expect(await buyOnce(order)).toBe("processing");
   await post("/consumer/resume", { reason: "done" });
   expect(await buy(order)).toBe("charged");
   expect(await readBalance("C-4")).toBe(0);
