@@ -1,7 +1,7 @@
 import { exec } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
+import { promisify, stripVTControlCharacters } from "node:util";
 import { root } from "./root.ts";
 
 export const PNPM = `npx --yes ${/pnpm@[\d.]+/.exec(readFileSync(join(root, "packages/tools/src/install.mjs"), "utf8"))}`;
@@ -9,13 +9,16 @@ export const PNPM = `npx --yes ${/pnpm@[\d.]+/.exec(readFileSync(join(root, "pac
 export const TSC = `node "${join(root, "node_modules/typescript/bin/tsc")}" --singleThreaded`;
 export const INSTALL_MILLISECONDS = 600_000;
 
-/** @returns stderr and then stdout. @throws Error with both, if a command fails */
+/**
+ * @returns stderr and then stdout, without colors. Some tools print them even into a pipe.
+ * @throws Error with both, if a command fails
+ */
 export async function shell(cwd: string, script: string, env = process.env): Promise<string> {
   const options = { cwd, env, timeout: INSTALL_MILLISECONDS };
   const { stdout, stderr } = await promisify(exec)(`set -e; ${script}`, options).catch((error) => {
-    throw new Error(`${error.message}\n${error.stdout}`);
+    throw new Error(stripVTControlCharacters(`${error.message}\n${error.stdout}`));
   });
-  return stderr + stdout;
+  return stripVTControlCharacters(stderr + stdout);
 }
 
 /** Installs packages in npm's flat layout. pnpm is faster, because it links them from its store. */
