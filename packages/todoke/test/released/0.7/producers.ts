@@ -1,5 +1,6 @@
 // What the tests do with this release's app.
 
+import { expect } from "vitest";
 import type { App } from "../harness/app.ts";
 import type { useCarrier } from "../harness/carrier.ts";
 import type { Fields, Json } from "../harness/frozen.ts";
@@ -34,13 +35,14 @@ export function createClub(app: App, carrier: ReturnType<typeof useCarrier>) {
         },
         { role: "operator", ...options },
       ),
-    /** Mail loses the `count` messages that `act` causes. */
+    /** Mail loses the `count` messages that `act` causes. Its earlier work must have finished. */
     async loseMessages(count: number, act: () => Promise<unknown>) {
       const total = countDropped() + count;
       carrier.faults.set("batch", "drops");
       await act();
       await until(`Mail has dropped ${total}`, countDropped, (dropped) => dropped >= total);
       carrier.faults.delete("batch");
+      expect(countDropped(), "Mail has also dropped an earlier test's message").toBe(total);
     },
     /** Sweeps until this order is open with the reason `missed`. */
     findMissed: (id: string) =>
