@@ -93,7 +93,7 @@ describe("todoke start", () => {
   test("the removal of a stored refusal is logged", async () => {
     await send(...named("stock.taken", "S-1"));
     await club.isLogged({ warning_code: "refusal_removed", event_id: "S-1" });
-    // The retry comes two seconds later. It and the follow-up must not run during another test.
+    // Wait for the retry and the follow-up, because a later test makes Mail drop every message.
     for (const id of ["S-1", "reorder-S-1"]) await isHandled(id);
   });
 
