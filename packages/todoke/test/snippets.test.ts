@@ -1,25 +1,14 @@
-import { globSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { block } from "@todoke/testing/manual";
 import { beforeAll, expect, test } from "vitest";
 import { isPrepared } from "../../../infra/platform.ts";
-import { compile, root } from "./snippets/compile.ts";
-import { inMarkdown, inSource, type Snippet } from "./snippets/find.ts";
-
-/** Inline code that is a value in an answer, or an option of another tool. */
-const NOT_OURS =
-  /^(\{ id|canceled|casing|dev|errorCachingMinTtl|extensionsToTreatAsEsm|nodeLinker|omitted|partialResponses|prepare|protect): /;
-
-const find = (patterns: string[], finder: typeof inSource): Snippet[] =>
-  globSync(patterns, { cwd: root })
-    .filter((path) => !path.includes(".test."))
-    .flatMap((path) => finder(path, readFileSync(join(root, path), "utf8")));
+import { compile } from "./snippets/compile.ts";
+import { findSnippets, inMarkdown, inSource, type Snippet } from "./snippets/find.ts";
 
 const snippets = [
-  ...find(["*.md", "docs/**/*.md", "packages/*/*.md"], inMarkdown),
-  ...find(["packages/*/src/**/*.{ts,tsx}"], inSource),
-].filter(({ kind, code }) => kind !== "inline" || !NOT_OURS.test(code));
+  ...findSnippets(["*.md", "docs/**/*.md", "packages/*/*.md"], inMarkdown),
+  ...findSnippets(["packages/*/src/**/*.{ts,tsx}"], inSource),
+];
 
 /** One mistake in each place where snippets are found, and the compiler's words for it. */
 const mistakes: [string, Snippet[], string][] = [

@@ -1,12 +1,8 @@
-import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { dirname, join, relative } from "node:path";
 import { parseSync } from "vite";
 import { app } from "./app.ts";
 import type { Snippet } from "./find.ts";
-
-export const root = join(import.meta.dirname, "../../../..");
+import { findTypeErrors } from "./tsc.ts";
 
 /** Files of one page that the snippets of other pages import. */
 const SHARED_FILES = {
@@ -18,14 +14,29 @@ const SHARED_FILES = {
 };
 
 /**
- * Type-checks all snippets in one run of tsc. Each source is a folder, and each snippet a module.
- * A block that starts with a file name, such as `// src/db.ts`, must be complete. Any other snippet
- * may use the names of earlier blocks of its page, and those of `names.ts` in {@link app}.
+ * Type-checks all snippets in one run of tsc.
  *
  * @returns the errors of each snippet that has some
  * @throws Error if tsc fails, or the app around the snippets has an error
  */
 export function compile(snippets: readonly Snippet[]): Map<Snippet, string> {
+  const { files, origins, errors } = buildProject(snippets);
+  for (const error of findTypeErrors(files)) {
+    const snippet = origins.get(error.slice(0, error.indexOf("(")));
+    if (snippet === undefined) throw new Error(error);
+    errors.set(snippet, (errors.get(snippet) ?? "") + error.slice(error.indexOf("error TS")));
+  }
+  return errors;
+}
+
+/**
+ * Each source becomes a folder, and each snippet a module. A block that starts with a file name, such
+ * as `// src/db.ts`, must be complete. Any other snippet may use the names of earlier blocks of its
+ * page, and those of `names.ts` in {@link app}.
+ *
+ * @returns the text and the snippet of each path, and the syntax errors
+ */
+export function buildProject(snippets: readonly Snippet[]) {
   const files = new Map(Object.entries(app));
   const origins = new Map<string, Snippet>();
   const errors = new Map<Snippet, string>();
@@ -70,21 +81,14 @@ export function compile(snippets: readonly Snippet[]): Map<Snippet, string> {
       if (!files.has(path)) files.set(path, `export * from "${original}";`);
     }
   }
-
-  for (const error of tsc(files)) {
-    // Apps get declarations. The sources of Todoke and SST are checked elsewhere, with their own settings.
-    if (error.startsWith("../")) continue;
-    const snippet = origins.get(error.slice(0, error.indexOf("(")));
-    if (snippet === undefined) throw new Error(error);
-    errors.set(snippet, (errors.get(snippet) ?? "") + error.slice(error.indexOf("error TS")));
-  }
-  return errors;
+  return { files, origins, errors };
 }
 
 /** Options, with or without their braces, are checked against the types that take them. */
 function asModule(snippet: string): string {
   const code = snippet
-    .replace("./.sst/platform", join(root, ".sst/platform"))
+    // The project has this file from the repository.
+    .replace('/// <reference path="./.sst/platform/config.d.ts" />', "")
     .replace(/^\s*(\/\/ .*\s*)*/, "")
     .trimEnd();
   if (code.startsWith("...")) return `({ ${code} });`;
@@ -109,46 +113,3 @@ const namesIn = (code: string): string[] =>
 /** With a prefix, because the module may export some of the names itself. */
 const exportAll = (names: readonly string[]): string =>
   `\nexport { ${names.map((name) => `${name} as $${name}`).join(", ")} };`;
-
-/** @returns one text for each error */
-function tsc(files: ReadonlyMap<string, string>): string[] {
-  const home = mkdtempSync(join(tmpdir(), "todoke-snippets-"));
-  const cwd = join(home, "app");
-  try {
-    for (const [path, text] of files) {
-      mkdirSync(dirname(join(cwd, path)), { recursive: true });
-      writeFileSync(join(cwd, path), text);
-    }
-    symlinkSync(join(root, "node_modules"), join(cwd, "node_modules"));
-    // The Postgres clients are found one level higher.
-    symlinkSync(join(root, "packages/postgres/node_modules"), join(home, "node_modules"));
-    // The manual's mail service.
-    mkdirSync(join(cwd, "docs/node_modules"));
-    symlinkSync(
-      join(root, "packages/todoke/node_modules/resend"),
-      join(cwd, "docs/node_modules/resend"),
-    );
-    const config = {
-      extends: join(root, "infra/tsconfig.json"),
-      compilerOptions: {
-        strict: true,
-        exactOptionalPropertyTypes: true,
-        noUncheckedIndexedAccess: true,
-        allowJs: true,
-        isolatedModules: false,
-      },
-      files: [...files.keys(), join(root, ".sst/platform/config.d.ts"), join(root, "sst-env.d.ts")],
-      include: [],
-    };
-    writeFileSync(join(cwd, "tsconfig.json"), JSON.stringify(config));
-    const args = ["node_modules/typescript/bin/tsc", "--pretty", "false", "--singleThreaded"];
-    const { status, stdout, stderr } = spawnSync(process.execPath, args, {
-      cwd,
-      encoding: "utf8",
-      timeout: 280_000,
-    });
-    return status === 0 ? [] : (stdout + stderr || "tsc did not finish").split(/^(?=\S)/m);
-  } finally {
-    rmSync(home, { recursive: true });
-  }
-}

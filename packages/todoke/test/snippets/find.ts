@@ -1,4 +1,7 @@
 // Finds the code that a user may paste: in pages, docstrings, messages and the dashboard's texts.
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { root } from "@todoke/testing/root";
 import { parseSync, Visitor } from "vite";
 
 export interface Snippet {
@@ -7,6 +10,17 @@ export interface Snippet {
   readonly kind: "block" | "script" | "inline";
   readonly code: string;
 }
+
+/** Inline code that is a value in an answer, or an option of another tool. */
+const NOT_OURS =
+  /^(\{ id|canceled|casing|dev|errorCachingMinTtl|extensionsToTreatAsEsm|nodeLinker|omitted|partialResponses|prepare|protect): /;
+
+/** @param patterns of files, from the repository's root */
+export const findSnippets = (patterns: string[], finder: typeof inSource): Snippet[] =>
+  globSync(patterns, { cwd: root })
+    .filter((path) => !path.includes(".test."))
+    .flatMap((path) => finder(path, readFileSync(join(root, path), "utf8")))
+    .filter(({ kind, code }) => kind !== "inline" || !NOT_OURS.test(code));
 
 const FENCE = /^ *```(\w*)[^\n]*\n(.*?)^ *```/gms;
 
