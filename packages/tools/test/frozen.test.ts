@@ -38,6 +38,7 @@ test("no frozen file of a release is changed, added or removed", () => {
     "0.6": "67b28a20f3d8ab21",
     "0.7": "47b2a142353b1ea8",
     "0.8": "70ffb140d20a5017",
+    "0.9": "3a6bc09f1231d54f",
   });
 });
 

@@ -104,12 +104,7 @@ export function testClone(clone: App): void {
     });
   });
 
-  test("the domain, the handlers and each import from a short path of core compile", async () => {
-    const imports = Object.entries<string[]>(frozenJson(release, "clone-imports.json"));
-    for (const [index, [path, names]] of imports.entries()) {
-      const file = clone.path(`packages/orders/src/import-${index}.ts`);
-      writeFileSync(file, `export type { ${names.join(", ")} } from "${path}";`);
-    }
+  test("the domain and the handlers compile", async () => {
     const include = ["packages/orders/src", "packages/functions/src/*.ts", "sst-env.d.ts"];
     writeFileSync(
       clone.path("tsconfig.own.json"),

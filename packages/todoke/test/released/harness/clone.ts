@@ -15,6 +15,7 @@ export const OWN_FILES = [
   DOMAIN_MANIFEST,
   "packages/orders/src",
   "packages/functions/src/*.ts",
+  "packages/functions/src/slack",
 ];
 
 /** Creates the clone before the tests of a file, and removes it after them. */

@@ -10,10 +10,12 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { WARNING_TEXTS } from "@todoke/core/diagnostics/warning-table";
+import { writeInto } from "@todoke/testing/manual";
 import { root } from "@todoke/testing/root";
 import { shell } from "@todoke/testing/shell";
 import { expect } from "vitest";
+import { buildProject } from "../../snippets/compile.ts";
+import { findSnippets, inMarkdown } from "../../snippets/find.ts";
 import { type App, expectStatus } from "./app.ts";
 import { OWN_FILES } from "./clone.ts";
 import type { Fields, Json } from "./frozen.ts";
@@ -48,44 +50,26 @@ export async function recordOpenapi({ app, address }: SystemProcess): Promise<vo
   recordJson(app, "openapi.json", { openapi, paths, components }, 3);
 }
 
-export function recordWarningCodes(app: App): void {
-  writeFileSync(outputOf(app, "warning-codes.txt"), `${Object.keys(WARNING_TEXTS).join("\n")}\n`);
-}
-
-/** Copies the files that a clone owns, and lists what each short path of core's manifest exports. */
+/** Copies the files that a clone owns. */
 export function recordClone(app: App): void {
   const folder = outputOf(app, "clone");
   rmSync(folder, { recursive: true, force: true });
   const filter = (file: string) => !file.endsWith(".test.ts");
   for (const name of globSync(OWN_FILES, { cwd: root }))
     cpSync(join(root, name), join(folder, name), { recursive: true, filter });
-
-  const core = join(root, "packages/core");
-  const manifest = JSON.parse(readFileSync(join(core, "package.json"), "utf8"));
-  const paths = Object.entries<string>(manifest.exports)
-    .filter(([path]) => !path.includes("*"))
-    .map(([path, file]) => [`@todoke/core${path.slice(1)}`, findExports(join(core, file))]);
-  recordJson(app, "clone-imports.json", Object.fromEntries(paths), 1);
 }
 
-/** It reads the text, because an import would not show the types. */
-function findExports(file: string): string[] {
-  const names = readFileSync(file, "utf8")
-    .split(/^export /m)
-    .slice(1)
-    .flatMap((statement) => {
-      const other = /^(?:type )?\* from "(.+)"/.exec(statement)?.[1];
-      if (other !== undefined) return findExports(join(file, "..", other));
-      const list = /^(?:type |const )?\{([^}]*)\}/.exec(statement)?.[1];
-      if (list !== undefined) return list.match(/\w+(?=\s*(,|$))/g) ?? [];
-      const name = /^(?:async )?(?:const|function\*?|class|interface|type) (\w+)/.exec(
-        statement,
-      )?.[1];
-      if (name === undefined) throw new Error(`Unknown kind of export: ${statement.slice(0, 60)}`);
-      return name;
-    });
-  return [...new Set(names)].sort();
+/** Packs the manual's code as one TypeScript project, with a folder for each page. */
+export async function recordManual(app: App): Promise<void> {
+  const snippets = findSnippets(["README*.md", "docs/*.md", "docs/recipes/*.md"], inMarkdown);
+  const { files, errors } = buildProject(snippets);
+  expect([...errors.values()]).toEqual([]);
+  for (const [path, text] of files) writeInto(app.path("manual"), path, text);
+  await packFolder(app, "manual", "manual.tar.gz");
 }
+
+const packFolder = (app: App, folder: string, archive: string) =>
+  shell(app.folder, `tar czf "${outputOf(app, archive)}" --owner=0 --group=0 ${folder}`);
 
 /** @param schema creates the app's own tables */
 export async function recordPostgres(
@@ -150,6 +134,5 @@ export async function recordState(
     .map(({ parentPath, name }) => join(parentPath, name))
     .filter((file) => [app.folder, root].some((path) => readFileSync(file).includes(path)));
   expect(withPaths, "files that name a folder of this machine").toEqual([]);
-  const archive = outputOf(app, `${prefix}state.tar.gz`);
-  await shell(app.folder, `tar czf "${archive}" --owner=0 --group=0 state`);
+  await packFolder(app, "state", `${prefix}state.tar.gz`);
 }

@@ -1,13 +1,16 @@
-// A clone of version 0.8 that has merged today's sources, and has kept its own files.
+// A clone of version 0.9 that has merged today's sources, and has kept its own files.
 
 import { appendFileSync, writeFileSync } from "node:fs";
-import { describe, expect, test } from "vitest";
+import { createServer } from "node:http";
+import { text } from "node:stream/consumers";
+import { close, listen } from "@todoke/local/base/server";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { expectStatus, summaryOf } from "../harness/app.ts";
 import { useClone } from "../harness/clone.ts";
 import { testClone } from "../harness/clone-tests.ts";
 import { teaOrder } from "../harness/example.ts";
 
-const clone = useClone("0.8");
+const clone = useClone("0.9");
 
 testClone(clone);
 
@@ -20,22 +23,23 @@ describe("npm start, with changes in infra/", () => {
     return summaryOf(expectStatus(0, await clone.spawn("npm", args).ended));
   }
 
-  test("it runs an added subscriber with a secret of .env, and `isLocal` is true on any stage", async () => {
-    addToInfra(`const link = [new sst.Secret("Greeting")];
-      if (isLocal) events.subscribe("Greeter", { handler: "packages/functions/src/greeter.handler", link });`);
+  test("it runs the Slack subscriber with a secret of .env, and `isLocal` is true on any stage", async () => {
+    const posts: string[] = [];
+    const slack = createServer(async (request, response) => {
+      posts.push(await text(request));
+      response.end("ok");
+    });
+    onTestFinished(() => close(slack));
     writeFileSync(
-      clone.path("packages/functions/src/greeter.ts"),
-      `import { writeFileSync } from "node:fs";
-      import { Resource } from "sst";
-      import { createSubscriber } from "./library/create-subscriber.ts";
-      const file = ${JSON.stringify(clone.path("greeting.txt"))};
-      export const handler = createSubscriber({ on: async () => writeFileSync(file, Resource.Greeting.value) });`,
+      clone.path(".env"),
+      `SST_SECRET_SlackWebhook=http://127.0.0.1:${await listen(slack)}\n`,
     );
-    writeFileSync(clone.path(".env"), "SST_SECRET_Greeting=hello\n");
+    addToInfra(`const link = [new sst.Secret("SlackWebhook")];
+      if (isLocal) events.subscribe("Slack", { handler: "packages/functions/src/slack.handler", link });`);
     const { subscribers, configurationError } = await runOnce("--stage", "production");
-    expect(Object.keys(subscribers)).toEqual(["Stock", "Greeter"]);
+    expect(Object.keys(subscribers)).toEqual(["Stock", "Slack"]);
     expect(configurationError).toBeUndefined();
-    expect(clone.read("greeting.txt")).toBe("hello");
+    expect(posts).toEqual([expect.stringContaining("once")]);
   });
 
   test("it runs the plain example if the configuration needs AWS", async () => {
