@@ -32,13 +32,6 @@ test("the explorer's command adds up scenarios and random histories", async () =
   expect(status).toBe(0);
 });
 
-test("the name of a retired bug is accepted, and the bug does not count as found", async () => {
-  const { status, output } = await run("lab", "mutants", "--only", "ignores split");
-  expect(output).toContain('Not planted: "ignores split"');
-  expect(output).toContain("0 of 0 caught");
-  expect(status).toBe(0);
-});
-
 test("a short soak test keeps every guarantee", SLOW, async () => {
   const { status, output } = await run("lab", "soak", "--minutes", "0.1");
   expect(output.match(/Every guarantee held/g), output).toHaveLength(2);

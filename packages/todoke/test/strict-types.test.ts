@@ -60,7 +60,7 @@ const RESULTS = {
     export const withTimer = () => [checked, remind()];`,
   "todoke/subscriber": `
     export const handler = todoke.createSubscriber({ on: async () => {} });
-    export const events = [todoke.notificationEvent(${NOTIFICATION}), todoke.noticeEvent(${NOTIFICATION})];
+    export const events = [todoke.notificationEvent(${NOTIFICATION})];
     export const remembered = ({ remember }: todoke.HandlerContext) => remember(() => ({ at: [new Date()] }));`,
   "todoke/send": `${SHAPE}
     export const sent = todoke.send(shape, { id: "1" });

@@ -78,7 +78,7 @@ test("no package of the library can import or resolve the example", () => {
     'export { events } from "@todoke/domain";',
     'export type { Tables } from "@todoke/domain/tables";',
     'import "@todoke/functions/consumer";',
-    'import { send } from "../../functions/src/library/send.ts";\nexport default send;',
+    'import { handler } from "../../functions/src/consumer.ts";\nexport default handler;',
     'export * from "../../orders/src/index.ts";',
     'export const stage = await import("../../../infra/stage.ts");',
     'export type Events = typeof import("@todoke/domain").events;',

@@ -22,9 +22,6 @@ const FOREIGN_FIELDS = ["commit", "__pulumiType"];
 /** Apps only catch these, so their constructors need no documentation. */
 const THROWN_BY_TODOKE = ["EventRefused", "SendFailed", "SendRefused"];
 
-/** Names of earlier versions. The upgrade notes list them. */
-const OLD_NAME = /^[Nn]otice|^NotificationParts$/;
-
 const sources: Record<string, string> = JSON.parse(read("packages/todoke/package.json")).exports;
 export const modules = Object.keys(JSON.parse(read("package.json")).exports)
   .filter((path) => path !== "./package.json")
@@ -154,7 +151,6 @@ function exportsOf({ program, checker }: Project, sections: readonly string[]): 
     if (!symbol) throw new Error(`packages/todoke/package.json has no source for ${module}`);
     return checker.getExportsOfModule(symbol).flatMap((exported) => {
       const { name, flags } = exported;
-      if (OLD_NAME.test(name)) return [];
       found.names.push(`${module}: ${name}`);
       const value = flags & SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
       return value.flags & SymbolFlags.Value ? { name, type: checker.getTypeOfSymbol(value) } : [];

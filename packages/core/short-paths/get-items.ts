@@ -1,3 +1,0 @@
-export * from "../src/dynamodb/get-items.ts";
-
-export type { TableClient } from "../src/dynamodb/handle.ts";
