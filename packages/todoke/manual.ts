@@ -5,16 +5,18 @@ import { dirname, join, relative } from "node:path";
 const LINK = /^ *```.*?^ *```|\[([^[\]]+)\]\((?!\w+:)([^)#]+)(?:#[^)]*)?\)/gms;
 
 /**
- * Copies the manual into a build. The build has no sources, and the repository has no public URL.
- * So a link to any other file becomes a text that names its path in the repository. The decision
- * records are left out, because they explain those sources to contributors.
+ * Copies the manual and the changelog into a build. The build has no sources, and the repository
+ * has no public URL. So a link to any other file becomes a text that names its path in the
+ * repository. The decision records are left out, because they explain those sources to contributors.
  */
 export function copyManual(repository: string, folder: string): void {
   const filter = (source: string) => relative(repository, source) !== join("docs", "adr");
-  for (const path of ["README.md", "README.ja.md", "SECURITY.md", "docs"]) {
+  for (const path of ["README.md", "README.ja.md", "CHANGELOG.md", "SECURITY.md", "docs"]) {
     cpSync(join(repository, path), join(folder, path), { recursive: true, filter });
   }
-  for (const page of globSync(["README*.md", "docs/**/*.md"], { cwd: folder })) {
+  for (const page of globSync(["README*.md", "CHANGELOG.md", "SECURITY.md", "docs/**/*.md"], {
+    cwd: folder,
+  })) {
     const file = join(folder, page);
     const withoutDeadLink = (link: string, text: string, path: string | undefined): string => {
       if (path === undefined) return link;

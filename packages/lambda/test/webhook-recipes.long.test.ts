@@ -70,7 +70,7 @@ async function loadPage(stage: string, edit = (code: string) => code) {
     recipe("payjp-gitlab", "export const payjp"),
     recipe("webhook-ids", "const switchAt").replace("stripeInvoicePaid", "switching"),
     recipe("reopened-invoice", "const secondPayments"),
-    block("upgrades/0.8.md", "import type { Message }"),
+    block("repairs.md", "import type { Message }"),
     block("webhooks.md", "import { signedRequest }"),
     recipe("webhook-provider", "const billing").replace("const billing", "export const own"),
     `export const gitlabOptions = { ${recipe("payjp-gitlab", "overrideType:")} };`,

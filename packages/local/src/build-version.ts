@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 /** Every file that can change a build. */
 const INPUTS = [
-  "{package.json,pnpm-lock.yaml}",
+  "{package.json,pnpm-lock.yaml,CHANGELOG.md}",
   "docs/**/*.md",
   "packages/*/*.{ts,html,md}",
   "packages/*/{src,public}/**/*.{ts,tsx,js,mjs,json,css,svg}",

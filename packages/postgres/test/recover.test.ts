@@ -1,4 +1,4 @@
-// Follows the steps of docs/upgrades/0.3.md, with the commands on that page.
+// Follows the steps of docs/repairs.md, with the commands on that page.
 
 import { type ChildProcess, execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
@@ -26,7 +26,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest
 import { z } from "zod";
 import { transaction } from "../src/pg.ts";
 
-const step = (start: string) => block("upgrades/0.3.md", `npx todoke recover ${start}`).trim();
+const step = (start: string) => block("repairs.md", `npx todoke recover ${start}`).trim();
 const FIND = step("find lost");
 const FORGET = step("forget");
 const CHECK = step("check");
@@ -296,7 +296,7 @@ test("an old or damaged list deletes nothing", async () => {
 test("receipts without rows are recovered after the page's query deletes them", async () => {
   await send(["a", "b"]);
   await postgres.query("delete from invoices where id = 'b'");
-  const query = block("upgrades/0.3.md", "select * from todoke_receipts");
+  const query = block("repairs.md", "select * from todoke_receipts");
   expect(await postgres.query(query)).toMatchObject([{ event_id: "b" }]);
   await postgres.query(query.replace("select *", "delete"));
   await run(FIND);

@@ -7,7 +7,8 @@ import { copyManual } from "../manual.ts";
 
 /** The target of each relative link of the manual, by its path from `folder`. */
 function targetsIn(folder: string): string[] {
-  return globSync(["README*.md", "docs/**/*.md"], { cwd: folder }).flatMap((page) => {
+  const pages = ["README*.md", "CHANGELOG.md", "SECURITY.md", "docs/**/*.md"];
+  return globSync(pages, { cwd: folder }).flatMap((page) => {
     const text = readFileSync(join(folder, page), "utf8").replace(/^ *```.*?^ *```/gms, "");
     return Array.from(text.matchAll(/\]\((?!\w+:)([^)#]+)/g), ([, path = ""]) =>
       join(dirname(page), path),
@@ -26,7 +27,14 @@ function copyToTemporaryFolder(): string {
 test("the packed file has every folder of the manual, but no decision records", () => {
   const entries = readdirSync(join(copyToTemporaryFolder(), "docs"), { withFileTypes: true });
   const folders = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
-  expect(folders.sort()).toEqual(["images", "recipes", "upgrades"]);
+  expect(folders.sort()).toEqual(["images", "recipes"]);
+});
+
+test("the packed file has the changelog, and Upgrading links to it", () => {
+  const folder = copyToTemporaryFolder();
+  const read = (page: string) => readFileSync(join(folder, page), "utf8");
+  expect(read("CHANGELOG.md")).toContain("[Repairs](docs/repairs.md)");
+  expect(read("docs/upgrading.md")).toContain("[the changelog](../CHANGELOG.md)");
 });
 
 test("in the packed file, each link of the manual leads to a file", () => {
@@ -48,6 +56,7 @@ test("in an install from a git URL, each link of the manual leads to a file", ()
   );
   // npm always adds the READMEs.
   const shipped = globSync([...files, "README*.md"], { cwd: root });
+  expect(shipped).toContain("CHANGELOG.md");
   const isInside = (folder: string, path: string) => !relative(folder, path).startsWith("..");
   const missing = targetsIn(root).filter(
     (target) => !shipped.some((one) => isInside(one, target) || isInside(target, one)),

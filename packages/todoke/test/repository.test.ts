@@ -16,6 +16,7 @@ let aws: Account;
 beforeAll(async () => {
   aws = await openAccount(app);
   for (const name of [
+    "CHANGELOG.md",
     "docs",
     "infra",
     "pnpm-lock.yaml",

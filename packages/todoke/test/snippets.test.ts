@@ -52,6 +52,7 @@ beforeAll(async () => {
 test("every snippet of the docs, docstrings, messages and dashboard compiles", () => {
   expect(snippets.map(({ source }) => source)).toEqual(
     expect.arrayContaining([
+      "CHANGELOG.md",
       "README.ja.md",
       "docs/events.md",
       "packages/todoke/src/sst/args.ts",

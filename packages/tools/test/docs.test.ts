@@ -148,8 +148,20 @@ test("the table of contents lists each recipe by its title", () => {
   expect(links.filter((link) => !read("docs/README.md").includes(link))).toEqual([]);
 });
 
-test("no page of the manual sends its reader to an ADR", () => {
-  expect(manual.filter((page) => linksOf(page).some((link) => link.includes("adr/")))).toEqual([]);
+test("neither the manual nor the changelog sends its reader to an ADR", () => {
+  const linksToAdr = (page: string) => linksOf(page).some((link) => link.includes("adr/"));
+  expect([...manual, "CHANGELOG.md"].filter(linksToAdr)).toEqual([]);
+});
+
+test("the table of releases and the changelog have each release, from today's version down", () => {
+  const { version }: { version: string } = JSON.parse(read("package.json"));
+  const releases = all(read("docs/upgrading.md"), /^\| (\d+\.\d+) \|/gm);
+  expect(`${releases[0]}.0`).toBe(version);
+  // As a text or a decimal, 0.10 would come before 0.9.
+  const byVersion = new Intl.Collator("en", { numeric: true }).compare;
+  expect(releases).toEqual(releases.toSorted(byVersion).toReversed());
+  // The first release has no upgrade.
+  expect(all(read("CHANGELOG.md"), /^## (.+)/gm)).toEqual(releases.slice(0, -1));
 });
 
 // With `import { z }`, a bundler keeps all of Zod, with its messages in every language.

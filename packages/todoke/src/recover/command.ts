@@ -8,7 +8,7 @@ import { type LostEvent, readList, writeList } from "./list.ts";
 import { findMissing } from "./missing.ts";
 
 const usage = `Recover events that DynamoDB has recorded and Postgres has lost. The steps are in
-docs/upgrades/0.3.md#recover-lost-commits.
+docs/repairs.md#recover-lost-commits.
 It needs AWS credentials, AWS_REGION, DATABASE_URL and the package pg.
 
   todoke recover find FILE    list them in a new file, and change nothing
