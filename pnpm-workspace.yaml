@@ -18,6 +18,7 @@ catalog:
   "@cloud-copilot/iam-simulate": 0.1.173
   "@dynoxide/linux-x64": 1.2.1
   "@electric-sql/pglite": 0.6.4
+  "@exodus/bytes": 1.16.0
   "@hono/node-server": 2.1.13
   "@hono/zod-openapi": 1.6.3
   "@line/bot-sdk": 11.3.0
@@ -28,11 +29,13 @@ catalog:
   "@slack/bolt": 5.2.0
   "@solidjs/router": 1.0.3
   "@standard-schema/spec": 1.1.0
+  "@streamparser/json": 0.0.26
   "@types/aws-lambda": 8.10.164
   "@types/node": 24.19.5
   "@types/pg": 8.23.1
   axe-core: 4.14.1
   canonicalize: 5.1.0
+  cross-spawn: 8.0.0
   csv-parse: 7.0.3
   diff: 10.0.1
   drizzle-orm: 0.45.4
@@ -61,6 +64,7 @@ catalog:
   stripe: 23.4.0
   tsdown: 0.23.9
   typescript: 7.0.2
+  uuid: 14.0.3
   vite: 8.4.4
   vite-plugin-solid: 2.11.17
   vitest: 5.1.2
