@@ -1,7 +1,6 @@
 // The first commands in a clone, with the real package managers.
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { formatUsage } from "@todoke/local/commands/flags";
 import { writeInto } from "@todoke/testing/manual";
 import { PNPM, shell } from "@todoke/testing/shell";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
@@ -49,28 +48,6 @@ test("the next script repairs what npm install has removed", async () => {
   expect(await run("npm start -- --help")).toMatch(new RegExp(`${REPAIR}.*${HELP}`, "s"));
   expect(await run("npm start -- --help")).not.toContain("Installing");
   expect(await changes()).toBe("");
-});
-
-test("each flag that npm 11 keeps for itself is named, and a setting is only a warning", async () => {
-  const flags = new Set(formatUsage("npm start").match(/(?<=^ {2}--)[\w-]+|(?<=-- --)\w+/gm));
-  expect(flags).toContain("once");
-  for (const flag of flags.difference(new Set(["auth", "help", "json"]))) {
-    // Without the refusal, this argument ends the script. Otherwise it would run until Ctrl-C.
-    await expect(run(`npx --yes npm@11 start unexpected --${flag}`)).rejects.toThrow(
-      `npm has not passed --${flag} on. Put two dashes before the flags: npm run start -- --${flag} `,
-    );
-  }
-  writeInto(clone, ".npmrc", "stage=hanako\n");
-  const output = await run("npx --yes npm@11 start -- --help");
-  expect(output).toContain(`Warning: npm's setting "stage" has no effect here`);
-  expect(output).toContain(HELP);
-
-  writeInto(
-    clone,
-    "outer/package.json",
-    '{ "scripts": { "e2e": "cd .. && npm start -- --help" } }',
-  );
-  expect(await run("cd outer; npx --yes npm@11 run e2e --fresh")).toContain(HELP);
 });
 
 test("the next script adds the tools that pnpm install --prod has removed", async () => {

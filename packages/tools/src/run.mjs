@@ -3,7 +3,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { createRequire } from "node:module";
 import { delimiter, dirname, join } from "node:path";
-import { findKeptFlags, withoutDashes } from "./arguments.mjs";
+import { withoutDashes } from "./arguments.mjs";
 import { ensureInstalled, root } from "./install.mjs";
 
 const NEEDED_NODE = 24;
@@ -71,13 +71,6 @@ if (steps === undefined) {
 }
 if (runningNode < NEEDED_NODE && !canInstallNode) fail(UNSUITABLE_NODE);
 const args = withoutDashes(passedArgs);
-for (const { flag, isMistake } of findKeptFlags(name, args, process.env)) {
-  const advice = `two dashes before the flags: npm run ${name} -- --${flag} …`;
-  if (isMistake) fail(`npm has not passed --${flag} on. Put ${advice}`);
-  process.stderr.write(
-    `Warning: npm's setting "${flag}" has no effect here. If you meant the flag, put ${advice}\n`,
-  );
-}
 try {
   ensureInstalled();
 } catch (error) {

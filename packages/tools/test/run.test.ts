@@ -18,9 +18,7 @@ test.each([
 });
 
 // clone-installs.test.ts has these cases with the real npm and pnpm.
-const { findKeptFlags, withoutDashes } = await import(
-  new URL("../src/arguments.mjs", import.meta.url).href
-);
+const { withoutDashes } = await import(new URL("../src/arguments.mjs", import.meta.url).href);
 
 test.each([
   ["-- --once", "--once"],
@@ -30,26 +28,4 @@ test.each([
   ["-- --stage a -- next dev", "--stage a -- next dev"],
 ])("a script that is passed %s gets %s", (passed, wanted) => {
   expect(withoutDashes(passed.split(" ")).join(" ")).toBe(wanted);
-});
-
-const ofNpm = { npm_lifecycle_event: "start", npm_config_user_agent: "npm/11.6.2 node/v24.11.0" };
-
-test("a flag that npm has kept is a mistake only without a value and without other flags", () => {
-  const variables = { ...ofNpm, npm_config_subscribers: "", npm_config_stage: "hanako" };
-  expect(findKeptFlags("start", [], variables)).toEqual([
-    { flag: "no-subscribers", isMistake: true },
-    { flag: "stage", isMistake: false },
-  ]);
-  expect(findKeptFlags("start", ["--once"], variables)).toEqual([
-    { flag: "no-subscribers", isMistake: false },
-    { flag: "stage", isMistake: false },
-  ]);
-});
-
-test.each([
-  ["that flag has arrived too", ["--stage=a"], ofNpm],
-  ["pnpm runs the script", [], { ...ofNpm, npm_config_user_agent: "pnpm/12.21.0 npm/?" }],
-  ["another script has started the runner", [], { ...ofNpm, npm_lifecycle_event: "demo" }],
-])("a variable of npm is no mistake if %s", (_, args, variables) => {
-  expect(findKeptFlags("start", args, { ...variables, npm_config_stage: "true" })).toEqual([]);
 });
