@@ -10,7 +10,6 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { toSpawnArguments } from "@todoke/local/base/spawn-arguments";
 import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { root } from "@todoke/testing/root";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -56,13 +55,3 @@ test.runIf(hasGit)(
       expect(readFileSync(join(cwd, file), "utf8")).toBe(text);
   },
 );
-
-test("on Windows, npm is started by a shell, and a path with a space stays one argument", () => {
-  const args = ["pack", "C:\\Users\\Hanako Sato\\todoke", "--silent"];
-  expect(toSpawnArguments("npm", args, "win32")).toEqual({
-    file: 'npm pack "C:\\Users\\Hanako Sato\\todoke" --silent',
-    args: [],
-    shell: true,
-  });
-  expect(toSpawnArguments("npm", args, "darwin")).toEqual({ file: "npm", args, shell: false });
-});

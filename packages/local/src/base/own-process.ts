@@ -1,6 +1,7 @@
-import { type ChildProcess, type SpawnOptions, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, type SpawnOptions, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { Socket } from "node:net";
+import { spawn } from "cross-spawn";
 
 const children = new Set<ChildProcess>();
 // Kill the children here, without waiting for the watchdog: other exit handlers may delete the

@@ -1,10 +1,9 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { constants } from "node:os";
 import { delimiter } from "node:path";
 import { isatty } from "node:tty";
 import { asObject } from "@todoke/core/base/object";
-import { toSpawnArguments } from "../base/spawn-arguments.ts";
+import { spawn } from "cross-spawn";
 import { messageOf } from "../base/usage-error.ts";
 
 /**
@@ -20,8 +19,7 @@ export async function runChild(
   programFolders: readonly string[],
 ): Promise<number> {
   const env = { ...variables, PATH: [...programFolders, process.env.PATH].join(delimiter) };
-  const { file, args: spawnArgs, shell } = toSpawnArguments(command, args);
-  const child = spawn(file, spawnArgs, { env, stdio: "inherit", shell });
+  const child = spawn(command, args, { env, stdio: "inherit" });
   for (const signal of ["SIGTERM", "SIGHUP", "SIGQUIT", "SIGUSR2"] as const) {
     process.on(signal, () => child.kill(signal));
   }

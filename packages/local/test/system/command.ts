@@ -5,7 +5,6 @@ import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { root } from "@todoke/testing/root";
 import { onTestFinished } from "vitest";
 import { spawnOwn } from "../../src/base/own-process.ts";
-import { toSpawnArguments } from "../../src/base/spawn-arguments.ts";
 
 /** A command in its own process group, as if run in a terminal. */
 export type Command = ReturnType<typeof launch>;
@@ -24,9 +23,7 @@ export function start(flags: string, state: string, env?: NodeJS.ProcessEnv): Co
 }
 
 function launch(program: string, words: string[], state: string, env?: NodeJS.ProcessEnv) {
-  const { file, args, shell } = toSpawnArguments(program, words);
-  const child = spawnOwn(file, args, {
-    shell,
+  const child = spawnOwn(program, words, {
     cwd: resolve(root),
     env: { ...process.env, ...env },
     stdio: ["ignore", "pipe", "pipe"],

@@ -1,7 +1,6 @@
-import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { toSpawnArguments } from "@todoke/local/base/spawn-arguments";
+import { runProgram } from "@todoke/local/base/run-program";
 
 /**
  * Runs SST's CLI in the current folder. It has no time limit, because a first run installs SST's
@@ -14,8 +13,7 @@ export function runSst(sstArgs: readonly string[], input = ""): string {
   // SST's own progress is not shown, because its output can hold secrets.
   if (lacksComponents(process.cwd()))
     process.stderr.write("SST first installs its components, which can take a few minutes …\n");
-  const { file, args, shell } = toSpawnArguments("npx", ["sst", ...sstArgs]);
-  return execFileSync(file, args, { encoding: "utf8", input, shell, stdio: "pipe" });
+  return runProgram("npx", ["sst", ...sstArgs], { input });
 }
 
 /** Like SST, it takes the nearest folder with an `sst.config.ts` as the app. */

@@ -1,12 +1,12 @@
 // `npm run test:newest` tests a temporary copy of the repository with the newest libraries that the root
 // manifest allows. The last line is "N passed, N failed".
-import { execSync, spawn } from "node:child_process";
+import { execSync } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { toSpawnArguments } from "@todoke/local/base/spawn-arguments";
 import { messageOf } from "@todoke/local/base/usage-error";
+import { spawn } from "cross-spawn";
 import { root } from "../tests/parts.ts";
 import { type Library, libraries, testsOfLibraries } from "./libraries.ts";
 import {
@@ -45,8 +45,11 @@ async function run(
   program: string,
   ...programArgs: string[]
 ): Promise<{ succeeded: boolean; output: string }> {
-  const { file, args, shell } = toSpawnArguments(program, programArgs);
-  const child = spawn(file, args, { cwd: copy, env, shell, stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(program, programArgs, {
+    cwd: copy,
+    env,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   stop.signal.addEventListener("abort", () => child.kill());
   let output = "";
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
