@@ -283,7 +283,9 @@ test("it reads Excel's encodings and stdin, and adds a prefix", async () => {
   save("sjis.csv", Buffer.from("\x83\x43\x83\x78\x83\x93\x83\x67,n\r\nevt_2,5\r\n", "latin1"));
   const flags = "--stage local --column イベント --prefix stripe/";
   expect(await run(`npx todoke mark-applied unicode.txt ${flags}`)).toContain("1 new");
-  expect(await run(`npx todoke mark-applied - ${flags} < sjis.csv`)).toContain("1 new");
+  const fromStdin = `npx todoke mark-applied - ${flags} < sjis.csv`;
+  expect(await run(fromStdin)).toMatch(/^2: stdin:1: not valid UTF-8 text.*--encoding shift_jis/);
+  expect(await run(`${fromStdin} --encoding shift_jis`)).toContain("1 new");
   const ids = ["stripe/evt_1", "stripe/evt_2", "evt_1"];
   expect(await deliver(ids.map((id) => ({ id, yen: 1 })))).toEqual(["skipped", "skipped", "sent"]);
 });

@@ -15,7 +15,7 @@ With --once:
   --input FILE            the messages: JSON lines, formatted objects, or one array
   --with-attributes       each message of FILE is { "body": …, "attributes": { "NAME": "TEXT" } }
   --rows TABLE=FILE       first store the rows of this JSON file in a DynamoDB table; can be repeated
-  --encoding NAME         the encoding of FILE, such as shift_jis or euc-jp (default: detected)
+  --encoding NAME         the encoding of --input, such as shift_jis or euc-jp (default: utf-8)
   --deliveries N          send each message N times (default 1)
   --sns-down S            SNS refuses all calls for the first S seconds (default 0);
                           the sweeper publishes those events a minute later

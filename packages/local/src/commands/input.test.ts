@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { gzipSync } from "node:zlib";
 import { parseJson } from "@todoke/core/base/json";
 import { afterAll, expect, test, vi } from "vitest";
 import { readInput } from "./input.ts";
@@ -23,6 +24,7 @@ function readWrapped(content: string) {
 
 const a = '{"id":9007199254740993,"name":"𠮷田 \\"}],\\\\"}';
 const b = '{"yen":1.50}';
+const unusual = '{"é\u{feff}?":"\\ud83d\\ude00\\ud800😀\u{2028}\u{feff}"}';
 const formatted = '{\r\n  "lines": [\r\n    {}\r\n  ]\r\n}';
 const deep = `{"a":${"[".repeat(20_000)}${"]".repeat(20_000)}}`;
 const utf16 = (text: string) => Buffer.from(text, "utf16le");
@@ -37,7 +39,9 @@ test.each<[string, string | Buffer, string[]]>([
   ["deep nesting", deep, [deep]],
   ["UTF-16LE", utf16(`\u{feff}${a}\r\n`), [a]],
   ["UTF-16BE", utf16(`\u{feff}${a}`).swap16(), [a]],
-  ["UTF-16 without a byte order mark", utf16(a), [a]],
+  ["joined files without a last line break", `${a}\u{feff}${b}`, [a, b]],
+  ["lines with commas", `${a},\n${b},\n`, [a, b]],
+  ["escapes and characters that are not ASCII", `${unusual} ${unusual}`, [unusual, unusual]],
 ])("reads %s without changing the text", (_, content, bodies) => {
   expect(read(content)).toEqual(bodies);
 });
@@ -45,18 +49,29 @@ test.each<[string, string | Buffer, string[]]>([
 const named = (hex: string) =>
   Buffer.concat([Buffer.from(`${b}\n{"name":"`), Buffer.from(hex, "hex"), Buffer.from('"}')]);
 
-test("detects Shift_JIS by its kana, and says so", () => {
-  const onNote = vi.fn();
+test.each([
   // The second byte of ソ and of 表 is a backslash.
-  expect(read(named("835c83748367955c"), undefined, onNote)).toEqual([b, '{"name":"ソフト表"}']);
-  expect(onNote).toHaveBeenCalledWith(expect.stringContaining("is read as Shift_JIS"));
+  ["shift_jis", named("835c83748367955c"), 2, "ソフト表"],
+  ["windows-1252", named("52656ee96580"), 2, "Renée€"],
+  ["utf-16le", utf16(`${b}\n{"name":"Ito"}`), 1, "Ito"],
+  ["utf-16be", utf16(`${b}\n{"name":"Ito"}`).swap16(), 1, "Ito"],
+])("does not guess %s, and takes it from --encoding", (encoding, bytes, line, name) => {
+  expect(() => read(bytes)).toThrow(
+    `in.json:${line}: not valid UTF-8 text. Save it as UTF-8, or name its encoding: --encoding`,
+  );
+  expect(read(bytes, encoding)).toEqual([b, `{"name":"${name}"}`]);
 });
 
-test("does not guess an ambiguous encoding, and takes it from --encoding", () => {
-  const ambiguous = named("52656ee965");
-  expect(() => read(ambiguous)).toThrow(/in\.json:2: not valid UTF-8\..*--encoding/);
-  expect(read(ambiguous, "windows-1252")).toEqual([b, '{"name":"Renée"}']);
-  expect(() => read(ambiguous, "ansi")).toThrow('not "ansi"');
+test("a byte order mark wins over --encoding", () => {
+  expect(read(`\u{feff}${a}`, "windows-1252")).toEqual([a]);
+});
+
+test("refuses an unknown encoding", () => {
+  expect(() => read(b, "ansi")).toThrow('not "ansi"');
+});
+
+test.each(["utf-8", "windows-1252"])("refuses an archive as %s", (encoding) => {
+  expect(() => read(gzipSync(b), encoding)).toThrow(/in\.json:1: not valid .* text\..* unpack it/);
 });
 
 test.each([
@@ -67,6 +82,13 @@ test.each([
   ],
   [`${a}\r\n{"paid":True}`, ':2: not valid JSON: expected a value but found "True}"'],
   ['{"path":"C:\\data"}', ":1: not valid JSON: expected a string with a closing quote"],
+  [`${a}\n{"a" 1}`, ':2: not valid JSON: expected ":" but found "1}"'],
+  [`[${a},\n${b}`, ':2: not valid JSON: expected "," or "]" but found the end of the line'],
+  [`${a}\n\né`, ':3: not valid JSON: expected a value but found "é"'],
+  [
+    '{"a":\u{a0}1}',
+    ":1: not valid JSON: expected a value but found the invisible character U+00A0",
+  ],
   [`[\n${a},\n7\n]`, ":3: not a JSON object"],
   [`${a}\n{"a":"\u{ffff}"}`, ":2: SQS refuses"],
   [`\n{"a":"${"x".repeat(1_048_576)}"}`, ":2: the message is larger than"],
@@ -121,7 +143,7 @@ test.each([
 test("agrees with JSON.parse on every change of one character", () => {
   const valid = '{"a":[1,-0.5e+3,true,null,{ }],"b\\u0041\\n":{"c":""}}';
   for (let at = 1; at < valid.length - 1; at += 1) {
-    for (const character of ["", ...'{}[],:"\\ \t\n0-.ex']) {
+    for (const character of ["", ...'{}[],:"\\ \t\n0-.ex?é\u{feff}']) {
       const text = valid.slice(0, at) + character + valid.slice(at + 1);
       const found = findJsonValues(text);
       expect(!("cause" in found) && found.length === 1, text).toBe(parseJson(text) !== undefined);

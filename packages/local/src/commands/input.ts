@@ -10,7 +10,7 @@ import { type JsonFile, parseJsonFile, readBytes } from "./json-file.ts";
 import type { Span } from "./json-values.ts";
 
 interface InputOptions {
-  /** By default it is detected. */
+  /** For a file without a byte order mark. By default UTF-8. */
   readonly encoding?: string | undefined;
   /** Each entry is `{ body, attributes }`. It is never guessed, because a body can have any fields. */
   readonly withAttributes?: boolean;
@@ -28,7 +28,7 @@ export function readInput(
   { encoding, withAttributes }: InputOptions,
   onNote: (note: string) => void,
 ): readonly Message[] {
-  const json = parseJsonFile(file, readBytes("--input", file), encoding, onNote);
+  const json = parseJsonFile(file, readBytes("--input", file), { encoding });
   const { entries, invalid } = json;
   if (entries.length === 0) {
     throw new UsageError(`${file} has no messages. Write one JSON object per line.`);

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { messageOf, UsageError } from "../base/usage-error.ts";
 import { findJsonValues, type Span } from "./json-values.ts";
-import { decodeFile, findLineNumber } from "./text-file.ts";
+import { type DecodeOptions, decodeFile, findLineNumber } from "./text-file.ts";
 
 export interface JsonFile {
   readonly text: string;
@@ -15,17 +15,10 @@ export interface JsonFile {
 /**
  * Reads a file as people save it: JSON lines, formatted objects, or one array.
  *
- * @param encoding by default it is detected
- * @param onNote is called if the encoding was inferred from the text
  * @throws UsageError with the line and the cause
  */
-export function parseJsonFile(
-  file: string,
-  bytes: Buffer,
-  encoding: string | undefined,
-  onNote: (note: string) => void,
-): JsonFile {
-  const text = decodeFile(file, bytes, encoding, onNote);
+export function parseJsonFile(file: string, bytes: Buffer, options: DecodeOptions): JsonFile {
+  const text = decodeFile(file, bytes, options);
   const placeOf = (offset: number) => `${file}:${findLineNumber(text, offset)}`;
   const invalid = (offset: number, cause: string) => new UsageError(`${placeOf(offset)}: ${cause}`);
   const values = findJsonValues(text);

@@ -1,4 +1,5 @@
-import { parseJson } from "@todoke/core/base/json";
+import { Tokenizer, TokenParser, TokenType } from "@streamparser/json";
+import { codePoint } from "@todoke/core/base/text";
 
 /** Where a JSON value is in a text. */
 export interface Span {
@@ -17,86 +18,110 @@ export interface JsonFault {
   readonly valueStart: number;
 }
 
-const STRING = /"[^"\\\r\n]*(?:\\.[^"\\\r\n]*)*"/y;
-const SCALAR = /true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
-const SPACE = /[ \t\r\n]*/y;
-/** Between top-level values. `\s` includes the byte order marks of files that were joined. */
-const SEPARATOR = /[\s,]*/y;
+/**
+ * The library counts bytes, and a span counts characters. So the library gets this mark in place of
+ * each character that is not ASCII. Like those, it is valid only in a string.
+ */
+const MASK = "?";
 
 /**
- * Finds the JSON values that follow each other in a text, or the first syntax error. `JSON.parse`
- * cannot do this: it reads one value, drops its text, and gives no position for most errors.
+ * Finds the JSON values that follow each other in a text, or the first syntax error. It returns their
+ * places and not their values, so that callers can keep each digit and escape.
  */
 export function findJsonValues(text: string): readonly Span[] | JsonFault {
   const values: Span[] = [];
-  /** The enclosing objects and arrays. A list, because recursion would limit the depth. */
+  /** The enclosing objects and arrays. */
   const open: Span[] = [];
-  let offset = 0;
-  const take = (pattern: RegExp): boolean => {
-    pattern.lastIndex = offset;
-    const matches = pattern.test(text);
-    if (matches) offset = pattern.lastIndex;
-    return matches;
-  };
-  /**
-   * Consumes one punctuation mark. Without a match the offset stays, so that a missing mark is
-   * reported in the line that lacks it.
-   */
-  const takeMark = (mark: string): boolean => {
-    const before = offset;
-    take(SPACE);
-    offset = text[offset] === mark ? offset + 1 : before;
-    return offset !== before;
-  };
-  const takeString = (): boolean => {
-    const before = offset;
-    if (take(STRING) && parseJson(text.slice(before, offset)) === undefined) offset = before;
-    return offset !== before;
-  };
-  const createFault = (expected: string): JsonFault => {
-    const next = /^.{0,20}/u.exec(text.slice(offset, offset + 40))?.[0].trim();
-    const cause = `expected ${expected} but found ${next ? JSON.stringify(next) : "the end of the line"}`;
-    return { cause, offset, valueStart: open[0]?.start ?? offset };
-  };
-  const describeExpected = (other: string) =>
-    text[offset] === '"' ? "a string with a closing quote, valid escapes and no tabs" : other;
+  /** Where the last token starts that the parser has accepted. */
+  let lastToken: number | undefined;
+  /** The name before the last colon. */
+  let name = "";
 
-  // Each pass either closes the innermost object or array, or reads the next value, with the comma
-  // and the field name before it.
-  for (;;) {
+  function add(span: Span): Span {
     const parent = open.at(-1);
-    let name = "";
-    if (parent === undefined) {
-      take(SEPARATOR);
-      if (offset === text.length) return values;
-    } else {
-      const closing = parent.elements ? "]" : "}";
-      if (takeMark(closing)) {
-        parent.end = offset;
-        open.pop();
-        continue;
-      }
-      // Each member but the first needs a comma before it.
-      if (offset > parent.start + 1 && !takeMark(",")) return createFault(`"," or "${closing}"`);
-      take(SPACE);
-      if (!parent.elements) {
-        const nameStart = offset;
-        if (!takeString()) return createFault(describeExpected("a name in double quotes"));
-        if (parent.fields) name = JSON.parse(text.slice(nameStart, offset));
-        if (!takeMark(":")) return createFault('":"');
-        take(SPACE);
-      }
-    }
-    const span: Span = {
-      start: offset,
-      end: offset,
-      ...(text[offset] === "[" && { elements: [] }),
-      ...(text[offset] === "{" && open.length < 2 && { fields: [] }),
-    };
-    if (take(/[{[]/y)) open.push(span);
-    else if (takeString() || take(SCALAR)) span.end = offset;
-    else return createFault(describeExpected("a value"));
     (parent ? parent.elements : values)?.push(span);
     parent?.fields?.push({ name, value: span });
+    return span;
   }
+
+  const tokenizer = new Tokenizer({ separator: MASK });
+  const parser = new TokenParser({ separator: "" });
+  /** Whether the current token has completed a value. A field's name is no value. */
+  let isValueEnd = false;
+  parser.onValue = () => {
+    isValueEnd = true;
+  };
+  tokenizer.onToken = (info) => {
+    const { token, offset: start } = info;
+    const parent = open.at(-1);
+    isValueEnd = false;
+    // Between values, allow commas, and the byte order marks of files that were joined.
+    if (parent || !/[\s,]/.test(text.charAt(start))) parser.write(info);
+
+    if (token === TokenType.LEFT_BRACKET) {
+      open.push(add({ start, end: start, elements: [] }));
+    } else if (token === TokenType.LEFT_BRACE) {
+      open.push(add({ start, end: start, ...(open.length < 2 && { fields: [] }) }));
+    } else if (parent && (token === TokenType.RIGHT_BRACKET || token === TokenType.RIGHT_BRACE)) {
+      parent.end = start + 1;
+      open.pop();
+    } else if (token === TokenType.COLON && parent?.fields) {
+      name = JSON.parse(text.slice(lastToken, start));
+    } else if (isValueEnd) {
+      add({ start, end: findTokenEnd(text, start) });
+    }
+    lastToken = start;
+  };
+
+  try {
+    tokenizer.write(text.replace(/[\x80-\uffff]/g, MASK));
+    tokenizer.end();
+    parser.end();
+    return values;
+  } catch {
+    // The library's errors name its own states, and have no position that a program can read.
+    return describeFault(text, lastToken, open);
+  }
+}
+
+/** A token that the library has accepted. It gives only the start of each. */
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|true|false|null|-?(?:0|\d+)(?:\.\d+)?(?:[eE][+-]?\d+)?|./sy;
+
+function findTokenEnd(text: string, start: number): number {
+  TOKEN.lastIndex = start;
+  TOKEN.test(text);
+  return TOKEN.lastIndex;
+}
+
+/** Says what is wrong with the text after the last valid token. */
+function describeFault(
+  text: string,
+  lastToken: number | undefined,
+  open: readonly Span[],
+): JsonFault {
+  const after = lastToken === undefined ? 0 : findTokenEnd(text, lastToken);
+  const next = after + text.slice(after).search(/[^ \t\r\n]|$/);
+  const [previous, parent] = [text.charAt(after - 1), open.at(-1)];
+  const createFault = (expected: string, offset: number): JsonFault => ({
+    cause: `expected ${expected} but found ${quoteStart(text.slice(offset, offset + 40))}`,
+    offset,
+    valueStart: open[0]?.start ?? offset,
+  });
+  if (parent && !"{[,:".includes(previous)) {
+    // A missing mark is reported in the line that lacks it, and not at the next token.
+    const isName = !parent.elements && /[{,]/.test(text.slice(0, lastToken).trimEnd().slice(-1));
+    return createFault(isName ? '":"' : `"," or "${parent.elements ? "]" : "}"}"`, after);
+  }
+  if (text[next] === '"')
+    return createFault("a string with a closing quote, valid escapes and no tabs", next);
+  const needsName = parent && !parent.elements && previous !== ":";
+  return createFault(needsName ? "a name in double quotes" : "a value", next);
+}
+
+function quoteStart(text: string): string {
+  // A user cannot see these in a quote.
+  const invisible = /^ *(?![ \t\r\n])([\p{Z}\p{Cc}\p{Cf}])/u.exec(text)?.[1];
+  if (invisible) return `the invisible character ${codePoint(invisible)}`;
+  const start = /^.{0,20}/u.exec(text)?.[0].trim();
+  return start ? JSON.stringify(start) : "the end of the line";
 }

@@ -15,10 +15,10 @@ const tables: Tables = {
   },
 };
 
-function read(content: string | Buffer, encoding?: string) {
+function read(content: string | Buffer) {
   const file = join(folder, "a=b.json");
   writeFileSync(file, content);
-  return readRows({ rows: [`Shops=${file}`], encoding }, tables, () => {}).map(({ item }) => item);
+  return readRows([`Shops=${file}`], tables).map(({ item }) => item);
 }
 
 const plain = `{"pk":"京都","sk":9007199254740993,"Item":{"S":"a"},"list":[0.12345678901234567890123,true,null]}`;
@@ -41,8 +41,10 @@ test.each<[string, string | Buffer]>([
   expect(read(content)).toEqual([row]);
 });
 
-test("a file in UTF-8 stays UTF-8 if the messages have another encoding", () => {
-  expect(read(plain, "windows-1252")).toEqual([row]);
+test("refuses another encoding, and says that --encoding does not help", () => {
+  expect(() => read(Buffer.from('{"pk":"Renée","sk":1}', "latin1"))).toThrow(
+    ":1: not valid UTF-8 text. Save it as UTF-8, because --encoding applies only to --input.",
+  );
 });
 
 const key = '"pk":{"S":"a"},"sk":{"N":"1"}';
@@ -84,5 +86,5 @@ test.each([
   ["ProcessedEvents=a.json", 'there is no table "ProcessedEvents"'],
   ["Shops=missing.json", "--rows missing.json cannot be read"],
 ])("--rows %s says what is wrong", (argument, message) => {
-  expect(() => readRows({ rows: [argument] }, tables, () => {})).toThrow(message);
+  expect(() => readRows([argument], tables)).toThrow(message);
 });

@@ -1,4 +1,3 @@
-import { isUtf8 } from "node:buffer";
 import type { AttributeValue } from "@aws-sdk/client-dynamodb";
 import { normalizeNumber } from "@todoke/core/base/decimal";
 import { isJsonObject, type Json, type JsonObject, parseForCopy } from "@todoke/core/base/json";
@@ -15,17 +14,15 @@ import type { Span } from "./json-values.ts";
  *
  * @throws UsageError with the line and the cause. Nothing has been stored by then.
  */
-export function readRows(
-  { rows, encoding }: { readonly rows: readonly string[]; readonly encoding?: string | undefined },
-  tables: Tables,
-  onNote: (note: string) => void,
-): readonly GivenRow[] {
+export function readRows(rows: readonly string[], tables: Tables): readonly GivenRow[] {
   const byKey = new Map<string, GivenRow>();
   for (const argument of rows) {
     const { name, table, file } = parseArgument(argument, tables);
-    const bytes = readBytes("--rows", file);
-    // An export of AWS is UTF-8, whatever the encoding of the messages is.
-    const json = parseJsonFile(file, bytes, isUtf8(bytes) ? undefined : encoding, onNote);
+    // An export of AWS is UTF-8, whatever the encoding of the messages is. With --encoding, it could
+    // be misread without an error.
+    const json = parseJsonFile(file, readBytes("--rows", file), {
+      remedy: "Save it as UTF-8, because --encoding applies only to --input.",
+    });
     const spans = json.entries.flatMap((entry) => findRowSpans(entry, table));
     if (spans.length === 0) {
       throw new UsageError(`${file} has no rows. Write one JSON object per line.`);

@@ -172,7 +172,7 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
     engineCacheDirectory: resolve(".todoke/engines"),
     fresh: flags.fresh,
     migrate: flags.migrate,
-    rows: readRows(flags, app.tables, print),
+    rows: readRows(flags.rows, app.tables),
     fifo: flags.fifo || app.fifo === true,
     ports: choosePorts(flags),
     routePort: flags.routePort,

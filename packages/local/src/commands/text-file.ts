@@ -1,45 +1,40 @@
+import { getBOMEncoding, TextDecoder } from "@exodus/bytes/encoding.js";
 import { UsageError } from "../base/usage-error.ts";
 
 export const findLineNumber = (text: string, offset: number): number =>
   text.slice(0, offset).split(/\r\n?|\n/).length;
 
+export interface DecodeOptions {
+  /** For a file without a byte order mark. By default UTF-8. */
+  readonly encoding?: string | undefined;
+  /** What to do if the file has another encoding. */
+  readonly remedy?: string;
+}
+
+const NAME_THE_ENCODING =
+  "Save it as UTF-8, or name its encoding: --encoding shift_jis, euc-jp, windows-1252 or utf-16le.";
+
 /**
- * Decodes a file that the user has named. It never replaces a character: an event or an id must
- * arrive as it was written.
+ * Decodes a file that the user has named. It never guesses the encoding or replaces a character: an
+ * event or an id must arrive as it was written.
  *
- * @param chosenEncoding by default the encoding is detected
- * @param onNote is called if the encoding was inferred from the text
  * @throws UsageError
  */
 export function decodeFile(
   file: string,
   bytes: Buffer,
-  chosenEncoding: string | undefined,
-  onNote: (note: string) => void,
+  { encoding: chosenEncoding = "utf-8", remedy = NAME_THE_ENCODING }: DecodeOptions,
 ): string {
-  const encoding = chosenEncoding ?? detectUnicodeEncoding(bytes);
+  const encoding = getBOMEncoding(bytes) ?? chosenEncoding;
   const text = decodeStrictly(bytes, encoding);
-  if (text !== undefined) return text;
+  // UTF-16 without a byte order mark can be valid UTF-8, and an archive is valid windows-1252. Both
+  // then have NULs, which no text has.
+  if (text !== undefined && !text.includes("\0")) return text;
   const lossy = new TextDecoder(encoding).decode(bytes);
-  // Many byte sequences are valid Shift_JIS. It is assumed only if the text has kana in Shift_JIS,
-  // and none in UTF-8, which would mean a damaged UTF-8 file.
-  const japanese = chosenEncoding === undefined ? decodeStrictly(bytes, "shift_jis") : undefined;
-  if (japanese && KANA.test(japanese) && !KANA.test(lossy)) {
-    onNote(`${file} is read as Shift_JIS. For another encoding, use --encoding NAME.`);
-    return japanese;
-  }
+  const line = findLineNumber(lossy, lossy.search(/[\0\u{fffd}]/u));
   throw new UsageError(
-    `${file}:${findLineNumber(lossy, lossy.indexOf("\u{fffd}"))}: not valid ${encoding}. Save the file as UTF-8, or name its encoding: --encoding shift_jis, euc-jp or windows-1252.`,
+    `${file}:${line}: not valid ${encoding.toUpperCase()} text. ${remedy} If it is a workbook or an archive, first export or unpack it.`,
   );
-}
-
-const KANA = /[ぁ-ヶー]{2}/;
-
-/** By the byte order mark. Without one, by the zero byte of the first character, which is ASCII. */
-function detectUnicodeEncoding([first, second]: Buffer): string {
-  if ((first === 0xff && second === 0xfe) || second === 0) return "UTF-16LE";
-  if ((first === 0xfe && second === 0xff) || first === 0) return "UTF-16BE";
-  return "UTF-8";
 }
 
 function decodeStrictly(bytes: Buffer, encoding: string): string | undefined {

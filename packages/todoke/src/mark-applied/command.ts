@@ -1,5 +1,7 @@
+import { readFile } from "node:fs/promises";
 import { userInfo } from "node:os";
 import { basename } from "node:path";
+import { buffer } from "node:stream/consumers";
 import { parseArgs } from "node:util";
 import { isoTime, sleep } from "@todoke/core/base/time";
 import { putAuditEntry } from "@todoke/core/ops/audit";
@@ -10,10 +12,10 @@ import {
   markIds,
 } from "@todoke/core/recording/mark-applied";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
+import { decodeFile } from "@todoke/local/commands/text-file";
 import { createAuditEntry } from "@todoke/operations/activity/activity";
 import { createClients } from "../check/clients.ts";
 import { type DeployedComponent, findStage } from "../check/stage.ts";
-import { readText } from "./file.ts";
 import { type IdList, parseList } from "./list.ts";
 
 const usage = `Mark events that another program has applied. The consumer then skips them: it writes nothing and
@@ -29,7 +31,7 @@ FILE has one id on each line, or is CSV, TSV, psql's output, JSON or JSON Lines.
   --column NAME     the column or the JSON field with the ids
   --prefix TEXT     put this before each id, for example stripe/
   --exact           also accept ids that look damaged. In a plain list, each whole line is an id
-  --encoding NAME   for example shift_jis (default: detected)
+  --encoding NAME   for example shift_jis (default: utf-8)
   --component NAME  if the stage has several
   --state DIR       with --stage local: the state folder of todoke start (default: .todoke/state)
 `;
@@ -73,7 +75,10 @@ export async function markApplied(args: readonly string[]): Promise<void> {
 
   // The whole list is checked before anything is written.
   const name = file === "-" ? "stdin" : file;
-  const list = parseList(await readText(file, name, values.encoding, printNote), name, values);
+  const bytes = await (file === "-" ? buffer(process.stdin) : readFile(file)).catch((error) => {
+    throw new UsageError(`${name} cannot be read: ${messageOf(error)}`);
+  });
+  const list = parseList(decodeFile(name, bytes, { encoding: values.encoding }), name, values);
   printList(list, name);
 
   const { components, variables } = findStage(stage, values.state);
