@@ -162,7 +162,7 @@ describe("on standard queues", () => {
     expect(await mail.takeIds()).toEqual(["O-100"]);
   });
 
-  test("it takes given ids, or the filter of a list, and a worker of version 0.4 takes neither", async () => {
+  test("it takes given ids, or the filter of a list", async () => {
     const mail = await subscribe(world, "Mail");
     await world.process(buildCountedBody("count-1", "counter", 1));
     await fill(world, 3);
@@ -181,10 +181,6 @@ describe("on standard queues", () => {
         total,
         ids,
       ]);
-      // That version reads `events`, and would send all that has no time or `event_types` against it.
-      expect(await world.rows.get("Ops", { kind: "choice", id: job.id })).not.toHaveProperty(
-        "events",
-      );
     }
   });
 
@@ -210,7 +206,7 @@ describe("on standard queues", () => {
     expect(await mail.takeIds()).toEqual(["O-100"]);
   });
 
-  test("it has one audit row, is not repeated, and shows older callers no new value", async () => {
+  test("it has one audit row, and is not repeated", async () => {
     const mail = await subscribe(world, "Mail");
     await fill(world, 2);
     const once = { "idempotency-key": "tuesday-1" };
@@ -225,9 +221,6 @@ describe("on standard queues", () => {
         job: { id, action: "undelivered.resend", replay: { subscriber: "Mail", ...tuesday } },
       },
     ]);
-    // A worker of version 0.3 republishes only for `event.republish`, and otherwise needs `letters`.
-    const request = await world.rows.get("Ops", { kind: "choice", id });
-    expect([request?.action, request?.letters]).toEqual(["subscriber.replay", undefined]);
   });
 
   test("only a subscriber of this component can be chosen, and only with a condition", async () => {

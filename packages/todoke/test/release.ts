@@ -10,7 +10,7 @@ import {
   symlinkSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { readDocsPage, writeInto } from "@todoke/testing/manual";
 import { shell } from "@todoke/testing/shell";
 import { build } from "esbuild";
@@ -27,31 +27,23 @@ export function commitOf(release: string): string {
   return commit;
 }
 
-const inLibrary = ["library/api", "library/relay", "library/sweeper"];
-/** Where each release has the sources of its own functions. */
-const FUNCTIONS = {
-  "0.2": ["api", "sweeper"],
-  "0.5": inLibrary,
-  "0.6": inLibrary,
-  "0.8": inLibrary,
-};
-
-export type Release = keyof typeof FUNCTIONS;
+/** The release's own functions. Before 0.5, their sources are elsewhere. */
+const FUNCTIONS = ["api", "relay", "sweeper"];
 
 /** False in a shallow clone, and in a download without history. */
-export const hasRelease = (release: Release): boolean =>
+export const hasRelease = (release: string): boolean =>
   spawnSync("git", ["cat-file", "-e", commitOf(release)], { cwd: repository }).status === 0;
 
 /**
  * Puts a release beside today's package in an app.
  *
- * @returns the function that installs one of the two
+ * @returns the function that installs the release, or `today`
  */
-export async function addRelease(app: string, release: Release) {
+export async function addRelease(app: string, release: string) {
   const shelf = (version: string) => join(app, "node_modules", `.todoke-${version}`);
   await buildRelease(release, shelf(release));
-  let installed: Release | "today" = "today";
-  return (version: Release | "today"): void => {
+  let installed = "today";
+  return (version: string): void => {
     const home = join(app, "node_modules/todoke");
     renameSync(home, shelf(installed));
     renameSync(shelf(version), home);
@@ -63,7 +55,7 @@ export async function addRelease(app: string, release: Release) {
  * Builds what a deploy needs: the component, the handlers, the sweeper and the API. The release's
  * own build would need an install, and spends most of its time on types and the page.
  */
-async function buildRelease(release: Release, folder: string): Promise<void> {
+async function buildRelease(release: string, folder: string): Promise<void> {
   const commit = commitOf(release);
   const sources = mkdtempSync(join(tmpdir(), "todoke-release-"));
   try {
@@ -77,10 +69,7 @@ async function buildRelease(release: Release, folder: string): Promise<void> {
       { index: "todoke/src/index.ts", subscriber: "todoke/src/subscriber.ts" },
       { sst: "todoke/src/sst/todoke.ts" },
       Object.fromEntries(
-        FUNCTIONS[release].map((path) => [
-          `functions/${basename(path)}`,
-          `functions/src/${path}.ts`,
-        ]),
+        FUNCTIONS.map((name) => [`functions/${name}`, `functions/src/library/${name}.ts`]),
       ),
     ];
     for (const entryPoints of builds) {

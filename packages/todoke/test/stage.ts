@@ -32,20 +32,12 @@ export const configuration: string = block("getting-started.md", "// sst.config.
     'invoices.subscribe("Statistics", { handler: "src/statistics.handler", tables: [billing] });\n$&',
   );
 
-const subscriber = block("subscribers.md", "// src/statistics.ts");
-
-/** The same as an app of 0.5 or older has it. An upgrade keeps these two options. */
-export const namedSubscriber: string = subscriber.replace(
-  "  on: {",
-  '  name: "statistics",\n  inbox: Resource.StatisticsInbox.name,\n$&',
-);
-
 /** Installs the app. Nothing runs until the first `deploy`. */
-export async function openStage(statistics = subscriber) {
+export async function openStage() {
   const app = mkdtempSync(join(tmpdir(), "todoke-stage-"));
   await installInto(app);
   writeExample(app);
-  writeInto(app, "src/statistics.ts", statistics);
+  writeInto(app, "src/statistics.ts", block("subscribers.md", "// src/statistics.ts"));
   writeInto(app, "sst.config.ts", configuration);
   const aws = await openAccount(app);
   const create = "node_modules/.bin/todoke token create --role admin --stage production";

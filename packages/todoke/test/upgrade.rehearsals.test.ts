@@ -1,21 +1,21 @@
-// Follows docs/upgrading.md from version 0.2 to today's, and docs/rollback.md back again.
+// Follows docs/upgrading.md from version 0.9 to today's, and docs/rollback.md back again.
 import type { Resource } from "@todoke/testing/iam/resource";
 import { block, writeInto } from "@todoke/testing/manual";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ofType } from "./deployed.ts";
 import { addRelease, hasRelease } from "./release.ts";
 import type { Deployment } from "./sst/deploy.ts";
-import { configuration, invoice, namedSubscriber, openStage, type Stage } from "./stage.ts";
+import { configuration, invoice, openStage, type Stage } from "./stage.ts";
 
 const holdsOrMovesData = ({ type }: Resource) =>
   /^aws:.*:(Table|Queue|Topic|TopicSubscription|EventSourceMapping)$/.test(type);
 
-describe.runIf(process.env.CI || hasRelease("0.2"))("a stage of version 0.2", () => {
+describe.runIf(process.env.CI || hasRelease("0.9"))("a stage of version 0.9", () => {
   let stage: Stage;
   let install: Awaited<ReturnType<typeof addRelease>>;
   beforeAll(async () => {
-    stage = await openStage(namedSubscriber);
-    install = await addRelease(stage.app, "0.2");
+    stage = await openStage();
+    install = await addRelease(stage.app, "0.9");
   });
   afterAll(() => stage?.close());
 
@@ -42,12 +42,12 @@ describe.runIf(process.env.CI || hasRelease("0.2"))("a stage of version 0.2", ()
     const alarms = '$& onCall: ["oncall@example.com"],';
     writeInto(stage.app, "sst.config.ts", configuration.replace("tables: [billing],", alarms));
 
-    install("0.2");
+    install("0.9");
     limitYen(10);
     const { resources } = await stage.deploy();
     // Five tables, four queues, two topics, two subscriptions and two mappings.
     expect(resources.filter(holdsOrMovesData)).toHaveLength(15);
-    expect(await version()).toBe("0.2.0");
+    expect(await version()).toBe("0.9.0");
     await stage.listen();
     await stage.deliver([sent, refused]);
     await stage.leavePending(pending);
@@ -58,7 +58,7 @@ describe.runIf(process.env.CI || hasRelease("0.2"))("a stage of version 0.2", ()
     install("today");
     limitYen(10_000);
     expect(lostIn(await stage.deploy())).toEqual([]);
-    expect(await version()).not.toBe("0.2.0");
+    expect(await version()).not.toBe("0.9.0");
     expect(await stage.api("/overview")).toMatchObject({ consumer: { state: "paused" } });
     await stage.api("/consumer/resume", {});
     await stage.sweep();
@@ -72,7 +72,7 @@ describe.runIf(process.env.CI || hasRelease("0.2"))("a stage of version 0.2", ()
     const refusedToday = invoice("I-6", "C-1", 100_000);
     await stage.leavePending(pendingToday);
     await stage.deliver([refusedToday]);
-    install("0.2");
+    install("0.9");
     limitYen(100_000);
     expect(lostIn(await stage.deploy())).toEqual([]);
     await stage.sweep();
@@ -85,13 +85,13 @@ describe.runIf(process.env.CI || hasRelease("0.2"))("a stage of version 0.2", ()
   });
 
   test("of sst dev keeps its resources, also the mappings", { timeout: 600_000 }, async () => {
-    const deploy = async (version: "0.2" | "today") => {
+    const deploy = async (version: "0.9" | "today") => {
       install(version);
       const deployment = await stage.aws.deploy("--stage", "hanako", "--dev");
       expect(deployment.succeeded, deployment.said).toBe(true);
       return deployment;
     };
-    const { resources } = await deploy("0.2");
+    const { resources } = await deploy("0.9");
     expect(ofType(resources, "lambda/eventSourceMapping:EventSourceMapping")).toHaveLength(2);
     expect(lostIn(await deploy("today"))).toEqual([]);
   });

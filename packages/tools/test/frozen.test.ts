@@ -16,9 +16,14 @@ const filesIn = (folder: string, from = folder): string[] =>
     .map(({ parentPath, name }) => relative(from, join(parentPath, name)).replaceAll("\\", "/"))
     .sort();
 
-function hashOf(folder: string): string {
+/** Its app is frozen too. An older app only opens the stored data, and may be edited. */
+const LAST_RELEASE = "0.9";
+
+function hashOf(release: string): string {
+  const folder = join(released, release, "frozen");
+  const isFrozen = (file: string) => release === LAST_RELEASE || !file.startsWith("app/");
   const hash = createHash("sha256");
-  for (const file of filesIn(folder))
+  for (const file of filesIn(folder).filter(isFrozen))
     hash.update(`\0${file}\0`).update(readFileSync(join(folder, file)));
   return hash.digest("hex").slice(0, 16);
 }
@@ -27,18 +32,19 @@ function hashOf(folder: string): string {
 test("no frozen file of a release is changed, added or removed", () => {
   const hashes = globSync("*/frozen", { cwd: released }).map((folder) => [
     dirname(folder),
-    hashOf(join(released, folder)),
+    hashOf(dirname(folder)),
   ]);
   expect(Object.fromEntries(hashes)).toEqual({
-    "0.1": "30eddb289b05fdb5",
-    "0.2": "c9a8e6823cb32229",
-    "0.3": "6d1778538101df02",
-    "0.4": "b7ca11180256c5a3",
-    "0.5": "04583b6a381d80f7",
-    "0.6": "67b28a20f3d8ab21",
-    "0.7": "47b2a142353b1ea8",
-    "0.8": "70ffb140d20a5017",
+    "0.1": "22b6dcbacb013e03",
+    "0.2": "5110bfd00d412b26",
+    "0.3": "90ac4b3834825896",
+    "0.4": "2af65c462ab90749",
+    "0.5": "6ddd35d7e444e411",
+    "0.6": "bf21500f01fe37be",
+    "0.7": "0128daa8840266aa",
+    "0.8": "a9a00709b35edab1",
     "0.9": "3a6bc09f1231d54f",
+    stages: "2d5bb83c76c77dfd",
   });
 });
 

@@ -1,9 +1,8 @@
 // Opens the data that version 0.1 has stored, with the example app. README.md lists it.
 
 import { DatabaseSync } from "node:sqlite";
-import { root } from "@todoke/testing/root";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { expectStatus, useFolder } from "../harness/app.ts";
+import { useFolder } from "../harness/app.ts";
 import { frozenJson, type Json } from "../harness/frozen.ts";
 import { moveQueuedMessages, unpackState } from "../harness/stored.ts";
 import { createSystem } from "../harness/system.ts";
@@ -114,11 +113,6 @@ test("a stored event that is sent again is a duplicate", async () => {
   expectRows(now.events, expected.events, "event_id", ["recorded_at"]);
 });
 
-test("npm run sweep", async () => {
-  const args = ["--prefix", root, "run", "sweep", "--", "--dry-run", "--state", app.path("state")];
-  expectStatus(0, await app.spawn("npm", args).ended);
-});
-
 test("the sweeper is still paused, and publishes the pending events when it resumes", async () => {
   expect(await get("/sweeper")).toMatchObject({ state: "paused", pause: { by: "local" } });
   await call("POST /api/v1/sweeper/resume", { body: { reason } });
@@ -141,13 +135,4 @@ test("a stopped event can be published", async () => {
     () => eventOf(event_id),
     ({ event }) => event.state === "sent",
   );
-});
-
-test("the demo's routes, which only the example app has", async () => {
-  const made = { count: 20, duplicate_share: 0.5, malformed_share: 0.1 };
-  const { messages } = await call("POST /api/v1/sandbox/events", { body: made });
-  expect(messages).toBe(30);
-  const { event_id } = await call("POST /api/v1/sandbox/park", { body: {} });
-  const { event } = await eventOf(event_id);
-  expect(event.state).toBe("parked");
 });

@@ -1,9 +1,8 @@
-// The producers of this release's app: its script with `send`, and the providers of its webhooks.
+// The events of this release's app, and the providers of its webhooks.
 
 import { createHmac } from "node:crypto";
 import { findFreePort } from "@todoke/testing/free-port";
 import { expect } from "vitest";
-import { expectStatus, type RunOptions } from "../harness/app.ts";
 import type { Fields, Json } from "../harness/frozen.ts";
 import { event, type System } from "../harness/system.ts";
 import { until } from "../harness/until.ts";
@@ -26,19 +25,6 @@ export const sendWith = ({ queue }: System, body: Json, attributes: Json) =>
       ]),
     ),
   });
-
-export const exec = (
-  { app, state }: Pick<System, "app" | "state">,
-  command: string[],
-  options?: RunOptions,
-) => app.todoke(["exec", "--state", state, "--", ...command], options);
-
-/** @param orders as app/src/orders.ts takes them */
-export const placeOrders = async (club: System, ...orders: string[]) =>
-  expectStatus(0, await exec(club, [process.execPath, "src/orders.ts", ...orders]));
-
-export const markApplied = ({ app, state }: System, args: string[], options?: RunOptions) =>
-  app.todoke(["mark-applied", ...args, "--stage", "local", "--state", state], options);
 
 const SECRET = "whsec_dG9kb2tlLXRlc3Q=";
 
@@ -191,10 +177,6 @@ export function deliveries(attempt: number) {
 
 /** More than SQS takes without compression. */
 export const PADDING = 1_500_000;
-export const largeDelivery = {
-  name: "stripe",
-  body: { id: "evt_large", type: "invoice.paid", padding: "x".repeat(PADDING) },
-};
 
 /** Runs app/src/hooks.ts with `todoke exec`. */
 export async function startHooks({ app, state }: System) {

@@ -1,29 +1,16 @@
-// The producers of this release's app: its script with `send`, and the callers of its function URL.
+// The callers of this release's function URL.
 
 import { expect } from "vitest";
-import { exec, signed } from "../0.4/producers.ts";
-import { expectStatus } from "../harness/app.ts";
+import { signed } from "../0.4/producers.ts";
 import type { Json } from "../harness/frozen.ts";
 import { event, type System } from "../harness/system.ts";
-
-/** @param quotes as app/src/producer.ts takes them */
-export const sendQuotes = async (club: System, ...quotes: string[]) =>
-  expectStatus(0, await exec(club, [process.execPath, "src/producer.ts", ...quotes]));
-
-/** The consumer reads the table in the schema `public`. A producer in `other` has a table of its own. */
-export async function createTables({ app, query }: System) {
-  const tables = expectStatus(0, await app.todoke(["sql"]));
-  await query(
-    `begin; ${tables}; create schema other; set local search_path = other; ${tables}; commit`,
-  );
-}
 
 /** Copies the receipts, as the manual says for a move to another table. */
 export const copyRows = ({ query }: System) =>
   query("insert into todoke_receipts table other.todoke_receipts on conflict do nothing");
 
 /** The address of the function Hooks. Its port is not fixed, so it is read from the output of the start. */
-export function routeOf({ printed }: System) {
+function routeOf({ printed }: System) {
   const [address] = /http:\/\/127\.0\.0\.1:\d+\/(?=.*\bHooks\b)/.exec(printed()) ?? [];
   if (address === undefined) throw new Error("the start prints no address for Hooks");
   return address;

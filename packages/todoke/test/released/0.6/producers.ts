@@ -2,7 +2,7 @@
 
 import { findFreePort } from "@todoke/testing/free-port";
 import { expect } from "vitest";
-import { type App, expectStatus } from "../harness/app.ts";
+import type { App } from "../harness/app.ts";
 import type { Json } from "../harness/frozen.ts";
 import { createProcess } from "../harness/process.ts";
 import { connect, event, type System, WITH_DATABASE } from "../harness/system.ts";
@@ -23,13 +23,12 @@ export function createShop(app: App) {
     ...component("Club"),
     ledger: component("Ledger"),
     seats: component("Seats"),
-    firstAddress: running.address,
     route: () => `http://127.0.0.1:${routePort}/`,
     /** @param removed the types whose handlers Mail has lost */
-    async startAll(removed: readonly string[], ...flags: string[]) {
+    async startAll(removed: readonly string[]) {
       app.setSecret("Removed", removed.join(","));
       routePort = await findFreePort();
-      await running.start(...WITH_DATABASE, ...flags, "--route-port", `${routePort}`);
+      await running.start(...WITH_DATABASE, "--route-port", `${routePort}`);
     },
   };
 }
@@ -57,21 +56,11 @@ export const notices = {
   Message: JSON.stringify([{ id: "accepted" }, { id: "refused" }]),
 };
 
-export const feesTable = "create table fees (id text primary key);";
-export const createTables = async ({ app, query }: System) =>
-  query(`${expectStatus(0, await app.todoke(["sql"]))}; ${feesTable}`);
-
 /** Sends through the route Hooks. @param paths such as `Ledger/E-1` */
 export async function sendByRoute({ route }: { route(): string }, ...paths: string[]) {
   for (const path of paths)
     expect(await fetch(route() + path, { method: "POST" }), path).toMatchObject({ status: 202 });
 }
-
-export const topUp = ({ dynamodb }: System, id: string) =>
-  dynamodb("PutItem", {
-    TableName: "Rows",
-    Item: { pk: { S: `wallet#${id}` }, yen: { N: "100" } },
-  });
 
 /** Waits until the event is listed as retrying. */
 export const retryOf = ({ get }: System, id: string) =>

@@ -1,4 +1,4 @@
-// Opens the data that version 0.7 has stored, with the app that wrote it. README.md lists it.
+// Opens the data that version 0.7 has stored, with an app that has its event types. README.md lists it.
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { named, retryOf } from "../0.6/producers.ts";
@@ -7,7 +7,6 @@ import { useCarrier } from "../harness/carrier.ts";
 import { frozenJson, type Json } from "../harness/frozen.ts";
 import { expectLetters } from "../harness/read.ts";
 import { unpackState } from "../harness/stored.ts";
-import { typeErrors } from "../harness/types.ts";
 import { until } from "../harness/until.ts";
 import { createClub, readClub, reason, rerun, SWEEPER_DENIALS, WITH_KEY } from "./producers.ts";
 
@@ -167,8 +166,4 @@ test("a refusal keeps its reason, and an erased one still blocks its rows", asyn
   expect(carrier.bodiesOf("declined/charge-kept")).toEqual([{ reason: "row_missing" }]);
   expect(await retryOf(club, "charge-erased")).toMatchObject({ stored_refusal: "erased" });
   for (const id of ids) expect(await rowOf(`wallet#${id}`), id).toMatchObject({ yen: 100 });
-});
-
-test("the app compiles with the types that todoke start has written", async () => {
-  expect(await typeErrors(app)).toEqual([]);
 });

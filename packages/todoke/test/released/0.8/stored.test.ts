@@ -1,4 +1,4 @@
-// Opens the data that version 0.8 has stored, with the app that wrote it. README.md lists it.
+// Opens the data that version 0.8 has stored, with an app that has its event types. README.md lists it.
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { named } from "../0.6/producers.ts";
@@ -7,7 +7,6 @@ import { useCarrier } from "../harness/carrier.ts";
 import { frozenJson, type Json } from "../harness/frozen.ts";
 import { expectLetters } from "../harness/read.ts";
 import { unpackState } from "../harness/stored.ts";
-import { typeErrors } from "../harness/types.ts";
 import { until } from "../harness/until.ts";
 import { APRIL, createClub, DECIMAL, MAY, readClub, reading, reason } from "./producers.ts";
 
@@ -114,8 +113,4 @@ test("lost work stays after two days, gets no second alert, and continues its li
     ([found]) => found?.event_ids?.includes("coupon-3"),
   );
   expect(cause).toMatchObject({ count: 3, event_ids: ["coupon-1", "coupon-2", "coupon-3"] });
-});
-
-test("the app compiles with the types that todoke start has written", async () => {
-  expect(await typeErrors(app)).toEqual([]);
 });

@@ -1,8 +1,8 @@
-// Calls today's API as a program that was written for a release.
+// Calls today's API as a program that was written for the last release.
 import { expect } from "vitest";
 import { answerFaults } from "./answers.ts";
 import { contractLosses } from "./contract.ts";
-import { type Fields, frozenJson, type Json } from "./frozen.ts";
+import { type Fields, frozenJson, type Json, lastRelease } from "./frozen.ts";
 
 export interface CallOptions {
   /** The values for the braces of the route. */
@@ -27,12 +27,8 @@ export const routesIn = ({ paths }: Json): string[] =>
     Object.keys(paths[path]).map((method) => `${method.toUpperCase()} ${path}`),
   );
 
-export function createApi(
-  release: string,
-  address: () => string,
-  tokenOf: (role: string) => string,
-) {
-  const released = frozenJson(release, "openapi.json");
+export function createApi(address: () => string, tokenOf: (role: string) => string) {
+  const released = frozenJson(lastRelease, "openapi.json");
   const called = new Set<string>();
 
   /** Calls a route, and checks the answer against the release's schema. */
@@ -40,7 +36,7 @@ export function createApi(
     const { path = {}, query = {}, body, headers, role = "admin", problem, orProblem } = options;
     const [method = "", template = ""] = route.split(" ");
     const operation = released.paths[template]?.[method.toLowerCase()];
-    expect(operation, `${route} in ${release}`).toBeDefined();
+    expect(operation, `${route} in ${lastRelease}`).toBeDefined();
     const url = new URL(
       template.replace(/\{(\w+)\}/g, (_, name) => encodeURIComponent(path[name])),
       address(),

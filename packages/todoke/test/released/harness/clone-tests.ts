@@ -13,8 +13,12 @@ import { createSystem } from "./system.ts";
 import { configTypeErrors } from "./types.ts";
 import { until } from "./until.ts";
 
-/** @param clone from `useClone` */
-export function testClone(clone: App): void {
+/**
+ * Opens the state folder that a release's clone has left.
+ *
+ * @param repository whose `npm start` opens it
+ */
+export function testCloneState(clone: App, repository: string): void {
   const { release } = clone;
   const reason = `a test of version ${release}`;
 
@@ -32,7 +36,7 @@ export function testClone(clone: App): void {
 
     beforeAll(async () => {
       await unpackState(clone, "clone-");
-      await shop.startExample(clone.folder);
+      await shop.startExample(repository);
       await shop.change({ demo_events: false });
     });
     afterAll(shop.stop);
@@ -90,6 +94,12 @@ export function testClone(clone: App): void {
       expect(await reaches("shop/paid", "sent")).toMatchObject({ body: { yen: 500 } });
     });
   });
+}
+
+/** @param clone from `useClone` */
+export function testClone(clone: App): void {
+  const { release } = clone;
+  testCloneState(clone, clone.folder);
 
   describe("sst deploy", () => {
     const stage = useStage(clone);

@@ -23,7 +23,7 @@ export const createSystem = (app: App, state = "state"): System =>
 /** @param address of the component's dashboard */
 export function connect(running: SystemProcess, address = running.address) {
   const { app, state } = running;
-  const api = createApi(app.release, address, running.tokenOf);
+  const api = createApi(address, running.tokenOf);
   const aws = createAws(running.port);
   const { get, post } = api;
   const log = () => logOf(app, state);

@@ -1,6 +1,3 @@
-/// <reference path="./.sst/platform/config.d.ts" />
-
-// What version 0.8 added: the recipe for timers, with its tables, its cron and its alarm.
 export default $config({
   app: () => ({ name: "shop", home: "aws", removal: "remove", providers: { aws: { region: "eu-central-1" } } }),
   async run() {
@@ -13,22 +10,6 @@ export default $config({
     const environment = { CARRIER_URL: new sst.Secret("CarrierUrl", "placeholder").value };
     events.subscribe("Mail", { handler: "src/mail.handler", environment, tables: [rows], maximumConcurrency: 2 });
 
-    const sender = new sst.aws.Function("SendTimers", { handler: "src/timers.handler", link: [events, timers], timeout: "1 minute" });
-    new sst.aws.CronV2("EveryMinute", { schedule: "rate(1 minute)", function: sender.arn });
-    const onCall = events.alarmTopic ? [events.alarmTopic.arn] : [];
-    new aws.cloudwatch.MetricAlarm("TimersFailing", {
-      alarmDescription: "Timers are not sent. Read the log of SendTimers.",
-      namespace: "AWS/Lambda",
-      metricName: "Errors",
-      dimensions: { FunctionName: sender.name },
-      statistic: "Sum",
-      period: 60,
-      evaluationPeriods: 5,
-      comparisonOperator: "GreaterThanThreshold",
-      threshold: 0,
-      treatMissingData: "breaching",
-      alarmActions: onCall,
-      okActions: onCall,
-    });
+    new sst.aws.Function("SendTimers", { handler: "src/timers.handler", link: [events, timers], timeout: "1 minute" });
   },
 });
