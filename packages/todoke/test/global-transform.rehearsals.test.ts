@@ -106,37 +106,29 @@ test("defaults with ??= apply to each function", async () => {
   await deploy("defaults", each("??="));
 });
 
-test("one that changes or extends the arguments applies too, and runs once", async () => {
+test("one that extends the arguments applies too, and runs once", async () => {
   const { deployment, lambda } = await deploy(
     "changed",
-    `new sst.aws.Queue(name + "Failures"); args.environment.TEAM = "billing"; args.link ??= [key];
-    args.permissions = $output(args.permissions).apply((all) => [...all, tracing]);
-    args.nodejs.banner = "/* the app's banner */";`,
-    '$transform(sst.aws.CronV2, (args) => { args.function.environment.CRON = "yes"; args.function = { ...args.function, memory: "512 MB" }; });',
+    `new sst.aws.Queue(name + "Failures"); args.environment = { ...args.environment, TEAM: "billing" };
+    const { link } = args; if (!link) args.link = [key];
+    args.permissions = $output(args.permissions ?? []).apply((all) => [...all, tracing]);
+    args.nodejs = { ...args.nodejs, banner: "/* the app's banner */" };`,
+    '$transform(sst.aws.CronV2, (args) => { args.function.environment ??= { CRON: "yes" }; args.function = { ...args.function, memory: "512 MB" }; });',
   );
-  // The callback could have had a default.
-  expect(deployment.said.match(/Warning: .*/g)).toEqual([
-    expect.stringContaining("write args.permissions ?? [] to end this warning"),
-  ]);
+  expect(deployment.said).not.toContain("Warning");
   expect(lambda("InvoicesSweeperHandler").inputs.environment.variables.CRON).toBe("yes");
   expect(lambda("InvoicesSweeperHandler").inputs.memorySize).toBe(512);
 });
 
-test("a default that cannot be applied gets one warning, and code that only reads gets none", async () => {
+test("one that cannot change the component or the sweeper's function gets a warning", async () => {
   const { deployment } = await deploy(
     "warned",
-    `args.environment.TEAM = process.env.environment ?? "billing"; args.link?.push(key);
-    args.permissions = args.permissions.apply((all) => [...all, tracing]);
-    const given = args.copyFiles;
-    args.copyFiles = given ?? [{ from: "src" }];
-    args.transform = { ...args.transform };
-    args.nodejs = { ...structuredClone(args.nodejs), banner: "/* the app's banner */" };`,
+    each("??="),
     `$transform(Todoke, (args) => { args.retentionDays ??= 7; });
     $transform(sst.aws.CronV2, (args) => { args.function = $output(args.function); });`,
   );
   expect(deployment.said.match(/Warning: .*/g)).toEqual([
     expect.stringContaining("Invoices: $transform(Todoke, …) cannot change"),
-    expect.stringMatching(/sets for copyFiles.*"const given = args.copyFiles;"/),
     expect.stringContaining("InvoicesSweeper ignores the function that $transform gives"),
   ]);
 });

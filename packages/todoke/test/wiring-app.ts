@@ -21,7 +21,7 @@ export function writeConfiguration(app: string, run: string): void {
 
 /** Each subscriber needs something that has a link to a component with subscribers. */
 export const wiring = `
-  $transform(sst.aws.Function, (args) => { args.environment ??= {}; args.permissions?.push({ actions: ["xray:Put"], resources: ["*"] }); });
+  $transform(sst.aws.Function, (args) => { args.environment ??= {}; args.permissions = $output(args.permissions ?? []).apply((all) => [...all, { actions: ["xray:Put"], resources: ["*"] }]); });
   const provider = new aws.Provider("Osaka", { region: "ap-northeast-3" });
   const invoices = new Todoke("Invoices", { ...base, onCall: ["oncall@example.com"] }, { provider, protect: true, retainOnDelete: true });
   const orders = new Todoke("Orders", { consumer: handler, dashboard: { router: false } });

@@ -9,12 +9,12 @@ export function watchArchitecture(args: { architecture?: unknown }, onChoice: ()
   let { architecture } = args;
   let lastReadLine: string | undefined;
   function get(): unknown {
-    lastReadLine = findCallingLine(get)?.text;
+    lastReadLine = findCallingLine(get);
     return architecture;
   }
   function set(value: unknown): void {
     // `args.architecture = args.architecture ?? "x86_64"` only assigns Todoke's value again.
-    if (value !== architecture || findCallingLine(set)?.text !== lastReadLine) onChoice();
+    if (value !== architecture || findCallingLine(set) !== lastReadLine) onChoice();
     architecture = value;
   }
   Object.defineProperty(args, "architecture", { get, set, enumerable: true, configurable: true });

@@ -1,25 +1,16 @@
-// Finds the source line that has called a function. Todoke uses it to see what an app's transform
-// does with an argument.
+// Finds the source line that has called a function. Todoke uses it to see whether an app's transform
+// chooses an architecture.
 import { existsSync, readFileSync } from "node:fs";
-
-/** A line of the bundled configuration. */
-export interface CallingLine {
-  readonly text: string;
-  /** The column of the call. It counts from 1. */
-  readonly column: number;
-}
 
 const linesByFile = new Map<string, readonly string[]>();
 
 /** @returns the line that has called `callee`, or undefined if its file cannot be read */
-export function findCallingLine(callee: (...args: never[]) => unknown): CallingLine | undefined {
+export function findCallingLine(callee: (...args: never[]) => unknown): string | undefined {
   // A built-in function, such as `Object.keys`, has no file.
   const site = captureCallSites(callee).find((candidate) => candidate.getFileName());
   const [file, number] = [site?.getFileName(), site?.getLineNumber()];
   if (!file || !number) return undefined;
-  const text = readLines(file)[number - 1];
-  if (text === undefined) return undefined;
-  return { text, column: site?.getColumnNumber() ?? 1 };
+  return readLines(file)[number - 1];
 }
 
 /**

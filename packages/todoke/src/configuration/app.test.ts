@@ -193,7 +193,7 @@ describe("a transform", () => {
   test.each([
     ["args.environment = { NEW: 'b' }", { NEW: "b" }],
     ["args.environment ??= { NEW: 'b' }", { OWN: "a" }],
-    ["args.environment.NEW = 'b'", { OWN: "a", NEW: "b" }],
+    ["(args.environment ??= {}).NEW = 'b'", { OWN: "a", NEW: "b" }],
     [
       "args.environment = $output(args.environment ?? {}).apply((all) => ({ ...all, NEW: 'b' }))",
       { OWN: "a", NEW: "b" },
@@ -215,45 +215,12 @@ describe("a transform", () => {
     "if (args.link) return; args.link = [key]",
     "const { link = [key] } = args; args.link = link",
     "Object.assign(args, { link: [key], ...args })",
-    "args.link.push(key)",
-    "Object.keys(args.link); args.link ??= [key]",
-    "args.link = [...args.link, key]",
-    "args.link = $output(args.link ?? []).apply((all) => [...all, key])",
     "if (!('link' in args)) args.link = [key]",
-    "if (!Object.hasOwn(args, 'link')) args.link = [key]",
-    "args.link?.push(key)",
-    "args.link = args.link.apply((all) => [...all, key])",
-    "const config = {}; args.link?.push(key, ...(config.link ?? []))",
-    "const config = { link: [key] }; args.link ??= config.link.slice()",
-    "const config = {}; args.environment.LEVEL = config.environment === 'a' ? 'b' : 'c'; args.link ??= [key]",
-    "args.link = args.link ? [...args.link, key] : [key]",
-    "args.link = args.link?.length ? args.link : [key]",
-    "name && (args.link ??= [key])",
-    "args.link = Object.assign([], args.link, [key])",
+    "const { link } = args; if (!link) args.link = [key]",
+    "args.link = args.link?.map((one) => one) ?? [key]",
     "args.link = [...(args.link ?? []), key]",
-    "if (args.environment?.NAME) return; args.link ??= [key]",
-    "args.environment = { ...args.environment, ...(false && { A: 'a' }) }; args.link ??= [key]",
-    "args.environment = {\n...args.environment,\n...(false && { A: 'a' }),\n}; args.link ??= [key]",
-    "args.link = [\n...args.link,\nkey,\n]",
-    "const add = ({ link = [key] }) => [...link]; args.link = add(args)",
-    "const shared = { link: [key] }; const { link = shared.link } = args; args.link = link",
-    "const shared = { link: [key] }; ((a) => (a.link ??= shared.link.slice()))(args)",
-    "const link = [key]; ((a) => (a.link ||= [...link]))(args)",
-    "args.link = Array.isArray(args.link) ? [...args.link] : args.link ?? [key]",
-    "const {\nlink = [key],\nenvironment = {},\n} = args; args.link = [...link]",
-    "for (const one of args.permissions) seen.add(one); args.link ??= [key]",
-    "const config = {}; Object.assign(args.environment, config.environment ?? { A: 'a' }); args.link ??= [key]",
-    "if (Object.getPrototypeOf(args.nodejs) === Object.prototype) args.link = [key]; args.nodejs.banner = ''",
-    "if (args.permissions.length > 5) return; args.link ??= [key]",
-    "Object.assign(args.environment, { A: 'a', ...args.environment }); args.link ??= [key]",
-    "args.link = [...structuredClone(args.link), key]",
-    "args.environment = { ...structuredClone(args.environment), A: 'a' }; args.link ??= [key]",
-    "args.link = (args.link ?? []).concat(key)",
-    "const copy = { ...args.environment }; copy.A = 'a'; args.environment = copy; args.link ??= [key]",
-    "args.environment = Object.fromEntries([...Object.entries(args.environment), ['A', 'a']]); args.link ??= [key]",
-    "if (args.link?.includes(key)) return; args.link ??= [key]",
-    "args.environment.A = key.value; args.environment = $output(args.environment).apply(({ A }) => ({ A: A.trim() })); args.link ??= [key]",
-    "args.nodejs.banner = ''; args.link ??= [key]; args.permissions.push({})",
+    "args.link = $output(args.link ?? []).apply((links) => [...links, key])",
+    "args.link = $output(args.link).apply((links = []) => [...links, key])",
   ])("%s adds a link, and runs once for a function", async (transform) => {
     const { consumer, warnings } =
       await read(`const key = new sst.Secret("Key", "a"), seen = new Set();
@@ -265,46 +232,9 @@ describe("a transform", () => {
     expect([linkOf(consumer, "Key")?.value, warnings]).toEqual(["a", []]);
   });
 
-  test.each([
-    "const given = args.link; args.link = given ?? [key]",
-    "const { link } = args; if (!link) args.link = [key]",
-    "const given = args.link; args.link = [...(given ?? [key])]",
-    "const or = (one, other) => one ?? other; args.link = or(args.link, [key])",
-    "const { link } = args; args.link = [...(link ?? [key]), new sst.Secret('B' + Math.random(), 'b')]",
-    "args.link = args.link?.map((one) => one) ?? [key]",
-    "args.link = args.link?.apply((all) => all) ?? [key]",
-    "args.link = structuredClone(args.link) ?? [key]",
-    "const { link, environment = {} } = args; args.link = [...(link ?? [key]), new sst.Secret('B' + Math.random(), 'b')]",
-    "const add = ({ link }) => [...(link ?? [key]), new sst.Secret('B' + Math.random(), 'b')]; args.link = add(args)",
-    "const all = { args }; const link = all.args.link; args.link = [...(link ?? [key]), new sst.Secret('B' + Math.random(), 'b')]",
-    "const add = (all = [key]) => [...all, key]; args.link = add(args.link)",
-    "const { link } = args; if (link) link.push(key); else args.link = [key, key]",
-    "args.link = [...(args.link?.filter(Boolean) ?? [key]), key]",
-    "args.link = $output(args.link).apply((all = [key]) => [...all, key])",
-    "args.link = $output(args.link).apply((all) => [...(all ?? [key]), key])",
-    "args.link = $output(args.link).apply((all) => { if (!all) return [key, key]; return [...all, key]; })",
-    "for (const name of ['link']) args[name] ??= [key]",
-    "const { link } = args; if (!link) args.link = [key]; args.link = [...args.link, new sst.Secret('B' + Math.random(), 'b')]",
-    "args.link = $output(args.link).apply((all) => all ?? [key])",
-  ])("%s cannot add its default, and says so once", async (transform) => {
-    const { warnings } = await read(`const key = new sst.Secret("Key", "a");
-      $transform(sst.aws.Function, (args) => { ${transform}; });
-      new Todoke("Orders", { consumer: handler });`);
-    expect(warnings).toEqual([
-      expect.stringMatching(/sets for link. The line .* args.link \?\? DEFAULT/),
-    ]);
-  });
-
-  test.each([
-    "const { link } = args; link.push(key)",
-    "args.link = $output(args.link).apply((all) => [...all, key])",
-    "const clone = structuredClone; args.link = [...clone(args.link), key]",
-    "const { link } = args; args.link = link?.length ? link : [key]",
-  ])("%s looks like a lost default, and gets the warning", async (transform) => {
-    const { warnings } = await read(`const key = new sst.Secret("Key", "a");
-      $transform(sst.aws.Function, (args) => { ${transform}; });
-      new Todoke("Orders", { consumer: handler });`);
-    expect(warnings).toEqual([expect.stringContaining("write args.link ?? [] to end this")]);
+  test("that changes a missing argument in place fails, as for any other function", async () => {
+    const { warnings } = await consumerOf("args.link.push(new sst.Secret('Key', 'a'))");
+    expect(warnings[0]).toMatch(/\$transform has failed for OrdersConsumer.*TypeError/);
   });
 
   test("of Todoke itself is not applied, as in a deploy", async () => {
