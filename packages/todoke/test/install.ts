@@ -47,7 +47,9 @@ export async function installInto(app: string, others: readonly string[] = []): 
   await shell(home, `tar xzf "${await packedFile()}" --strip-components=1`);
   const manifest = JSON.parse(readFileSync(join(home, "package.json"), "utf8"));
   const optional = Object.keys(manifest.optionalDependencies);
-  const names = new Set([...Object.keys(manifest.dependencies), ...optional, "sst", ...others]);
+  // Getting started has each app install SST and Zod.
+  const ofApp = ["sst", "zod", ...others];
+  const names = new Set([...Object.keys(manifest.dependencies), ...optional, ...ofApp]);
   const folders = [".", ...globSync("packages/*", { cwd: repository })];
   for (const name of names) {
     const found = folders

@@ -65,6 +65,7 @@ async function buildRelease(release: string, folder: string): Promise<void> {
     const { scripts, files, devDependencies, ...manifest } = JSON.parse(
       readFileSync(join(sources, "package.json"), "utf8").replaceAll("packages/todoke/dist/", ""),
     );
+    const today = JSON.parse(readFileSync(join(repository, "package.json"), "utf8"));
     const builds = [
       { index: "todoke/src/index.ts", subscriber: "todoke/src/subscriber.ts" },
       { sst: "todoke/src/sst/todoke.ts" },
@@ -81,7 +82,8 @@ async function buildRelease(release: string, folder: string): Promise<void> {
         splitting: true,
         platform: "node",
         format: "esm",
-        external: Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }),
+        // The app has only the libraries that today's package installs.
+        external: Object.keys({ ...today.dependencies, ...manifest.peerDependencies }),
         // For the libraries that a release bundles.
         nodePaths: globSync(join(repository, "packages/*/node_modules")),
         define: { TODOKE_VERSION: JSON.stringify(manifest.version) },
