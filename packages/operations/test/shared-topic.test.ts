@@ -16,8 +16,6 @@ beforeAll(async () => {
   const subscribers = {
     ours: { "todoke:subscriber": "Mail", "todoke:inbox": "MailInbox", "todoke:ops": "Ops" },
     theirs: { "todoke:subscriber": "Mail", "todoke:inbox": "Theirs", "todoke:ops": "TheirOps" },
-    // Version 0.2 did not set the third tag.
-    old: { "todoke:subscriber": "Audit", "todoke:inbox": "Old" },
   };
   for (const [QueueName, tags] of Object.entries(subscribers)) {
     await sqs.send(new CreateQueueCommand({ QueueName, tags }));
@@ -31,7 +29,7 @@ beforeAll(async () => {
 async function states(): Promise<Record<string, string>> {
   const { status, body } = await world.ask("GET /events/O-1/deliveries");
   expect(status).toBe(200);
-  expect(world.iam.takeRefused()).toEqual([expect.stringMatching(/Scan on .*table\/Old$/)]);
+  expect(world.iam.takeRefused()).toEqual([]);
   return Object.fromEntries(
     body.items.map(({ subscriber, state }: Record<string, string>) => [subscriber, state]),
   );
@@ -39,7 +37,6 @@ async function states(): Promise<Record<string, string>> {
 
 test("the subscribers of other components are untracked, and do not share a name with ours", async () => {
   expect(await states()).toMatchObject({
-    Audit: "untracked",
     theirs: "untracked",
     Mail: "not_seen",
   });

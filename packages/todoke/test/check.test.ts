@@ -228,7 +228,7 @@ describe("functions", () => {
   test.each([
     ["consumer", "dynamodb", "TransactWriteItems", "ProcessedEvents", "failure"],
     ["consumer", "dynamodb", "UpdateItem", Object.keys(app.tables)[0], "failure"],
-    ["consumer", "dynamodb", "UpdateItem", "TodokeDeadLetters", "warning"],
+    ["consumer", "dynamodb", "UpdateItem", "TodokeDeadLetters", "failure"],
     ["consumer", "sqs", "DeleteMessageBatch", "todoke-events", "failure"],
     ["consumer", "sqs", "SendMessageBatch", "todoke-dead-letters", "failure"],
     ["consumer", "sns", "PublishBatch", "todoke-notifications", "failure"],
@@ -516,15 +516,6 @@ describe("the command", () => {
       expect.stringMatching(/^The stage local could not be checked completely/),
     ]);
     expect(status).toBe(2);
-  });
-
-  test("refuses a stage of an older version, whose sweeper would sweep", () => {
-    const { state } = whole.system;
-    const { SST_RESOURCE_Events = "" } = findStage("local", state.directory).variables;
-    onTestFinished(() => state.rememberEnvironment({ SST_RESOURCE_Events }));
-    const old = { ...JSON.parse(SST_RESOURCE_Events), deadLetters: undefined };
-    state.rememberEnvironment({ SST_RESOURCE_Events: JSON.stringify(old) });
-    expect(() => findStage("local", state.directory)).toThrow("Events runs an older version");
   });
 
   test("prints JSON, and exits with 1 on a failure", async () => {

@@ -58,7 +58,9 @@ test.each<[RegExp, App, string]>([
 test("a dead letter that SQS would refuse can be redriven", () => {
   const asMessage = (body: string) =>
     fitWithLabel({ body, messageAttributes: {} }, "hash", { source_message_id: "m" });
-  expect(readLabel(asMessage("x".repeat(LIMIT)).messageAttributes)?.stored_body).toBe("hash");
+  const longest = "x".repeat(LIMIT);
+  expect(plainBody(asMessage(longest))).toHaveLength(LIMIT);
+  expect(readLabel(asMessage(`${longest}x`).messageAttributes)?.stored_body).toBe("hash");
   expect(asMessage("\uffff").body).toMatch(/^H4sI/);
   expect(plainBody(asMessage("\uffff"))).toBe("\uffff");
 });

@@ -140,12 +140,7 @@ function readLockOwner(directory: string): number | undefined {
   const { pid, started } = readProcessFile(join(directory, LOCK));
   const lockProcess = findProcess(pid);
   if (lockProcess === undefined) return undefined;
-  // A lock of version 0.1.0 holds no start time.
-  const isOwner =
-    started === undefined
-      ? /(todoke|cli\.js)[\0 ]start|commands\/start\.ts/.test(lockProcess.commandLine)
-      : started === lockProcess.started;
-  return isOwner ? pid : undefined;
+  return started === lockProcess.started ? pid : undefined;
 }
 
 /**

@@ -45,18 +45,21 @@ describe("the lock of a state folder", () => {
   });
 
   test.each([
-    ["this version", "\n1"],
-    ["version 0.1.0", ""],
-  ])("of %s is replaced if another program has its id, which keeps running", async (_, started) => {
-    const folder = await stateDirectory();
-    const { child } = await start(`console.log(${JSON.stringify(folder)})`);
-    mkdirSync(folder);
-    writeFileSync(join(folder, "lock"), `${child.pid}${started}`);
-    writeFileSync(join(folder, "engine"), `${child.pid}`);
-    writeFileSync(join(folder, "environment.json"), "{}");
-    expect(readEnvironment(folder)).toBeUndefined();
-    await openState(folder, false);
-    expect(readFileSync(join(folder, "lock"), "utf8")).toContain(`${process.pid}\n`);
-    expect(findProcess(child.pid)).toBeDefined();
-  });
+    ["another", "\n1"],
+    ["no", ""],
+  ])(
+    "with %s start time is replaced if another program has its id, which keeps running",
+    async (_, started) => {
+      const folder = await stateDirectory();
+      const { child } = await start(`console.log(${JSON.stringify(folder)})`);
+      mkdirSync(folder);
+      writeFileSync(join(folder, "lock"), `${child.pid}${started}`);
+      writeFileSync(join(folder, "engine"), `${child.pid}`);
+      writeFileSync(join(folder, "environment.json"), "{}");
+      expect(readEnvironment(folder)).toBeUndefined();
+      await openState(folder, false);
+      expect(readFileSync(join(folder, "lock"), "utf8")).toContain(`${process.pid}\n`);
+      expect(findProcess(child.pid)).toBeDefined();
+    },
+  );
 });

@@ -29,10 +29,7 @@ export async function openInboxes(
   if (names.size === 0) return readers;
   const subscriptions = await withDeadline(READ_MILLISECONDS, "SNS", listSubscriptions(context));
   for (const { name, endpoint, inbox } of subscriptions) {
-    // A row names its subscriber, but not the subscription. A component of version 0.2 can have
-    // another subscriber with the same name, so a name that is not unique is left out.
-    const isUnique = subscriptions.filter((other) => other.name === name).length === 1;
-    if (inbox === undefined || !names.has(name) || !isUnique) continue;
+    if (inbox === undefined || !names.has(name)) continue;
     const report = await readSubscriberReport(endpoint, context);
     const reader = report && createReceiptReader(report, inbox, context);
     if (reader) readers.set(name, reader);

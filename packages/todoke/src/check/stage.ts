@@ -47,14 +47,6 @@ export function findStage(stage: string, stateDirectory: string): Stage {
       `The stage ${stage} has no Todoke component. Check its name, or deploy it: npx sst deploy --stage ${stage}`,
     );
   }
-  // The link of an older component has no `deadLetters` table. Its sweeper would treat a probe as a
-  // scheduled run, and publish.
-  const outdated = components.find(({ deadLetters }) => deadLetters === undefined);
-  if (outdated) {
-    throw new UsageError(
-      `${outdated.name} runs an older version of Todoke, which cannot be checked. Deploy it first: npx sst deploy --stage ${stage}`,
-    );
-  }
   return { variables, components: components.toSorted((a, b) => a.name.localeCompare(b.name)) };
 }
 

@@ -45,11 +45,6 @@ interface Alarm {
    * https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/alarms-and-missing-data.html
    */
   readonly missingData: "notBreaching" | "breaching" | "ignore";
-  /**
-   * For an alarm that 0.6 does not have. If the alarm inherited `protect`, a rollback to 0.6 could
-   * not delete it, and would fail.
-   */
-  readonly isUnprotected?: true;
 }
 
 export interface Alarms {
@@ -102,7 +97,7 @@ export function createAlarms(
         alarmActions: [topic.arn],
         okActions: [topic.arn],
       },
-      options.isUnprotected ? { ...childOptions, protect: false } : childOptions,
+      childOptions,
     );
     return { title: alarm, arn };
   };
@@ -254,7 +249,6 @@ function defineComponentAlarms(
     periods: 3,
     rings: { above: 0 },
     missingData: "notBreaching",
-    isUnprotected: true,
   } as const;
 
   return {
