@@ -27,8 +27,9 @@ export function commitOf(release: string): string {
   return commit;
 }
 
-/** The release's own functions. Before 0.5, their sources are elsewhere. */
-const FUNCTIONS = ["api", "relay", "sweeper"];
+/** Where a release has the sources of its own functions. Those before 0.5 cannot be built here. */
+const functionsFolderOf = (release: string) =>
+  ["0.5", "0.6", "0.7", "0.8"].includes(release) ? "functions/src/library" : "lambda/src";
 
 /** False in a shallow clone, and in a download without history. */
 export const hasRelease = (release: string): boolean =>
@@ -70,7 +71,10 @@ async function buildRelease(release: string, folder: string): Promise<void> {
       { index: "todoke/src/index.ts", subscriber: "todoke/src/subscriber.ts" },
       { sst: "todoke/src/sst/todoke.ts" },
       Object.fromEntries(
-        FUNCTIONS.map((name) => [`functions/${name}`, `functions/src/library/${name}.ts`]),
+        ["api", "relay", "sweeper"].map((name) => [
+          `functions/${name}`,
+          `${functionsFolderOf(release)}/${name}.ts`,
+        ]),
       ),
     ];
     for (const entryPoints of builds) {
