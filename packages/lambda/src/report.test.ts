@@ -174,6 +174,19 @@ test.each([
   expect([log.length, metrics.length]).toEqual([2, lines]);
 });
 
+test("open and new dead letters have their metrics, and so do undelivered notifications", () => {
+  reportDeadLetters({ open: 3, undelivered: 2, hasNew: { deadLetters: false, undelivered: true } });
+  expect(linesWritten().metrics).toMatchObject([
+    {
+      service: "sweeper",
+      OpenDeadLetters: 3,
+      OpenUndelivered: 2,
+      NewDeadLetters: 0,
+      NewUndelivered: 1,
+    },
+  ]);
+});
+
 test("lost work, a failing task and any other need for action each have a metric, only while they last", () => {
   const now = Date.parse("2027-01-15T08:00:00Z");
   const report = (severity: string, row: object) => {

@@ -251,6 +251,41 @@ test("GitHub's type has the action, and Shopify's source is the shop", async () 
   ]);
 });
 
+test.each(["x-shopify", "shopify"])(
+  "the headers %s-… give the same event and attributes",
+  async (prefix) => {
+    const values = {
+      "webhook-id": "S-1",
+      topic: "orders/paid",
+      "shop-domain": "tea.myshopify.com",
+      "hmac-sha256": getHmac("{}", secret),
+      "event-id": "E-1",
+      "triggered-at": "2026-05-20T00:00:00Z",
+      test: "true",
+    };
+    const headers = Object.fromEntries(
+      Object.entries(values).map(([name, value]) => [`${prefix}-${name}`, value]),
+    );
+    const request = new Request("http://127.0.0.1/hook", { method: "POST", body: "{}", headers });
+    const sent: unknown[] = [];
+    await receiveWebhook(request, toEndpoint("shopify", { secret }), {
+      clock: () => NOW * 1_000,
+      send: async (events) => void sent.push(...events),
+      report() {},
+    });
+    expect(sent).toMatchObject([
+      {
+        body: expect.stringContaining('"shopify/S-1"'),
+        messageAttributes: {
+          "X-Shopify-Event-Id": { stringValue: "E-1" },
+          "X-Shopify-Triggered-At": { stringValue: "2026-05-20T00:00:00Z" },
+          "X-Shopify-Test": { stringValue: "true" },
+        },
+      },
+    ]);
+  },
+);
+
 test.each<[ProviderName, string, string]>([
   ["stripe", "sk_test_hanako", "starts with whsec_"],
   ["stripe", "whsec_hanako\n", "line break"],

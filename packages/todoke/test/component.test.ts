@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Resource } from "@todoke/testing/iam/resource";
@@ -17,6 +17,7 @@ beforeAll(async () => {
   // No function runs here, and an empty one is bundled faster.
   writeInto(app, "src/consumer.ts", "export const handler = async () => ({});");
   writeInto(app, "site/index.html", "<title>Shop</title>");
+  writeInto(app, "site/own.css", "");
   aws = await openAccount(app);
 });
 afterAll(() => {
@@ -47,7 +48,7 @@ describe("a component with transforms, on a router that also has a site", () => 
       const tag = (own) => ({ tags: { own } });
       const invoices = new Todoke("Invoices", {
         consumer,
-        dashboard: { router: { instance: router, domain: "events.example.com" } },
+        dashboard: { router: { instance: router, domain: "events.example.com" }, readOnly: true, page: "site" },
         transform: {
           queue: (args, opts) => {
             Object.assign(args, tag("queue"), { kmsMasterKeyId: "alias/billing" });
@@ -79,7 +80,9 @@ describe("a component with transforms, on a router that also has a site", () => 
       invoices.subscribe("Mail", {
         handler: consumer,
         transform: { queue: tag("its queue"), inbox: tag("its inbox"), function: tag("its function") },
-      });`,
+      });
+      const nodes = Object.entries(invoices.nodes).map(([part, node]) => [part, node.arn]);
+      new sst.aws.Function("Nodes", { handler: consumer, environment: Object.fromEntries(nodes) });`,
     );
     expect(deployment.succeeded, deployment.said).toBe(true);
     resources = deployment.resources;
@@ -155,6 +158,26 @@ describe("a component with transforms, on a router that also has a site", () => 
     // A restored inbox can hold pending events. The sweeper needs the mapping, so it starts later.
     const { variables } = lambda("InvoicesSweeperHandler").inputs.environment;
     expect(variables.SST_RESOURCE_TodokeConsumer).toContain(mapping?.id);
+  });
+
+  test("nodes has the component's other resources", () => {
+    const table = (name: string) => find(resources, "dynamodb/table:Table", `${name}Table`);
+    expect(lambda("Nodes").inputs.environment.variables).toMatchObject({
+      inbox: table("InvoicesInbox").outputs.arn,
+      ops: table("InvoicesOps").outputs.arn,
+      deadLetters: table("InvoicesDeadLetterRows").outputs.arn,
+      undelivered: queue("InvoicesUndelivered").outputs.arn,
+      consumer: lambda("InvoicesConsumer").outputs.arn,
+      sweeper: lambda("InvoicesSweeperHandler").outputs.arn,
+      api: lambda("InvoicesApi").outputs.arn,
+    });
+  });
+
+  test("readOnly and the app's own page reach the API", () => {
+    const link = lambda("InvoicesApi").inputs.environment.variables.SST_RESOURCE_ApiSettings;
+    expect(JSON.parse(JSON.parse(link).settings)).toMatchObject({ readOnly: true });
+    const archive = readFileSync(join(app, ".sst/artifacts/InvoicesApi/code.zip"));
+    expect(archive.includes("page/own.css")).toBe(true);
   });
 
   test("the dashboard takes only its own domain", () => {

@@ -225,6 +225,19 @@ describe("the example and two more components, deployed", () => {
     expect(await inboxRow("I-2")).toMatchObject({ sent_by: { S: "sweeper" } });
   });
 
+  test("todoke token lists a token with its name and expiry, and removes only that one", async () => {
+    const runToken = async (words: string) => {
+      const args = [join(home, "cli.js"), "token", ...words.split(" "), "--stage", "production"];
+      return (await run(process.execPath, args, { cwd: app, env: aws.environment })).stdout;
+    };
+    await runToken("create --role operator --name hanako --expires-in-days 90");
+    const [, id, expiry = ""] =
+      /^(\S+) +operator +(\S+) +hanako$/m.exec(await runToken("list")) ?? [];
+    expect((Date.parse(expiry) - Date.now()) / 86_400_000).toBeCloseTo(90, 1);
+    await runToken(`remove ${id}`);
+    expect(await runToken("list")).toMatch(/^\S+ +admin +never expires +admin\n$/);
+  });
+
   const ask = (path: string, body?: object) => deployed.request(token, path, body);
 
   test("shows the page, and the event with the rows that it wrote", async () => {

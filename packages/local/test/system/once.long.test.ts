@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { TransactWriteItemsCommand } from "@aws-sdk/client-dynamodb";
 import { PurgeQueueCommand } from "@aws-sdk/client-sqs";
 import { app } from "@todoke/testing/app/app";
@@ -51,6 +51,19 @@ test("every message is accounted for, with duplicates and crashes in a third of 
   });
   const again = await summaryOf(npm(`start ${flags}`, state));
   expect(again).toMatchObject({ sent: 6, recorded: 0, skipped: 5, lost: 0 });
+});
+
+test("--sns-down ends with everything published, and --encoding decodes the input", async () => {
+  const state = await stateDirectory();
+  const file = `${state}.jsonl`;
+  // The two bytes are あ in EUC-JP.
+  const s3 = { bucket: { name: "b" }, object: { key: "\xa4\xa2.pdf" } };
+  writeFileSync(file, JSON.stringify({ type: "s3.ObjectCreated", s3 }), "latin1");
+  const flags = `--once --json --input ${file} --encoding euc-jp --sns-down 10`;
+  const summary = await summaryOf(start(flags, state));
+  expect(summary).toMatchObject({ recorded: 1, announced: 1, pending: 0, lost: 0 });
+  expect(readFileSync(`${state}/functions.log`, "utf8")).toContain("left-pending");
+  expect(readFileSync(`${state}/announcements.jsonl`, "utf8")).toContain("あ.pdf");
 });
 
 test("a message that crashed every process is redriven when the crashes are over", async () => {
