@@ -1,6 +1,7 @@
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import type { TimeLeft } from "@todoke/core/base/time";
+import { getItems } from "@todoke/core/dynamodb/get-items";
 import { getReceipts } from "@todoke/core/inbox/receipt";
 import type { SqlOptions } from "@todoke/core/recording/sql";
 import type { Database } from "./database.ts";
@@ -35,8 +36,7 @@ export function createCleaner(options: SqlOptions): Cleaner {
   const dueAt = new Map<Database, number>();
 
   /**
-   * Finds rows that are older than an hour, looks up their receipts in DynamoDB, and deletes the
-   * rows that have one.
+   * Finds rows that are older than an hour, and deletes those whose event is recorded in DynamoDB.
    */
   async function clean(database: Database, timeLeft: TimeLeft): Promise<string | undefined> {
     dueAt.set(database, performance.now() + INTERVAL_MILLISECONDS);
@@ -51,10 +51,14 @@ export function createCleaner(options: SqlOptions): Cleaner {
       return undefined;
     });
     if (failure || oldEventIds.length === 0) return failure && errorText(failure.error);
-    // Without a receipt in DynamoDB, this row is the only copy of the notification.
-    const recorded = await getReceipts(options, oldEventIds, () => timeLeft() - RUN_MILLISECONDS);
+    // Until the event is recorded in DynamoDB, this row is the only copy of the notification.
+    const timeToRead = () => timeLeft() - RUN_MILLISECONDS;
+    const receipts = await getReceipts(options, oldEventIds, timeToRead);
+    // An event whose transaction had no room for a receipt has only its inbox row.
+    const withoutReceipt = oldEventIds.filter((id) => !receipts.has(id));
+    const inboxRows = await getItems(options, withoutReceipt, timeToRead);
     failure = await database.transact(request, async (_existing, _run, notifications) => {
-      await notifications.delete([...recorded.keys()]);
+      await notifications.delete([...receipts.keys(), ...inboxRows.keys()]);
       return undefined;
     });
     // Without its due time, the database is cleaned again at once: in the next batch that adds a

@@ -374,6 +374,18 @@ test("a stored notification is deleted after an hour, but only if DynamoDB has i
   expect(world.relay.sent).toEqual([]);
 });
 
+test("it is also deleted if its event has only an inbox row, as with no room for a receipt", async () => {
+  const id = randomUUID();
+  const deliver = consumer(changed);
+  await deliver(id);
+  await world.aws.rows.expire(`receipt\t${id}`);
+  await world.postgres.query(
+    "update todoke_notifications set checked_at = now() - interval '61 minutes'",
+  );
+  await deliver.processor.recorder.deleteOldNotifications(() => 30_000);
+  expect(await world.postgres.query("select event_id from todoke_notifications")).toEqual([]);
+});
+
 test("another component's notification with the same id is not deleted", async () => {
   const id = randomUUID();
   const deliver = consumer(changed);

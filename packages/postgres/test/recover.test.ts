@@ -98,11 +98,12 @@ const table = (tableName: string) => ({
 /** One batch, a second after the previous one. */
 async function send(
   ids: readonly string[],
-  { dynamoDb = false, type = "invoice.paid", note = "" } = {},
+  { dynamoDb = false, type = "invoice.paid", note = "", keepForever = false } = {},
 ) {
   now += 1_000;
   const event = defineEvent({
     type,
+    keepForever,
     schema: z.object({ id: z.string() }),
     eventId: ({ id }) => id,
     write: ({ id }) => (dynamoDb ? toDynamoDb(id) : toPostgres(id)),
@@ -274,6 +275,18 @@ test("forget continues after a kill, and the sweeper brings no receipt back", as
   expect(await run(FORGET)).toBe("0: 2 forgotten, 1 applied");
   await send(all);
   expect(await rows()).toEqual(all);
+});
+
+test("an event that had no room for a receipt is found by its kept row, and none twice", async () => {
+  await send(["a"]);
+  await send(["no room", "kept"], { keepForever: true });
+  await send(["z"]);
+  await aws.rows.expire(receiptKey("no room"));
+  await lose(["no room", "kept"]);
+  expect(await run(FIND)).toBe("0: 2 in both databases, 2 lost, 0 unsure");
+  expect(await run(FORGET)).toBe("0: 2 forgotten, 0 applied");
+  await send(["no room", "kept"]);
+  expect(await rows()).toEqual(["a", "kept", "no room", "z"]);
 });
 
 test("an old or damaged list deletes nothing", async () => {

@@ -129,6 +129,7 @@ export async function updateOpsRow<Columns extends object>(
   columns: NoInfer<Columns>,
   now: number,
   { dynamodb, tables }: OpsTable,
+  options?: CallOptions,
 ): Promise<void> {
   const values = toItem({ ...columns, ttl: computeOpsTtl(row, now) }, "Ops");
   const entries = Object.entries(values);
@@ -141,7 +142,7 @@ export async function updateOpsRow<Columns extends object>(
       entries.map(([name, value]) => [`:${name}`, value]),
     ),
   });
-  await dynamodb.send(update);
+  await dynamodb.send(update, options);
 }
 
 export const deleteOpsRow = (row: OpsRow, { dynamodb, tables }: OpsTable, options?: CallOptions) =>

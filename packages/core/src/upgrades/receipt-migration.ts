@@ -1,3 +1,4 @@
+import { DescribeTableCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { DAY_MILLISECONDS, HOUR_MILLISECONDS, MINUTE_MILLISECONDS } from "../base/durations.ts";
@@ -13,7 +14,7 @@ import { createReadOptions, findItems, findReceipts } from "../inbox/reads.ts";
 import { allShards, readRow } from "../inbox/row.ts";
 import { makePermanent, scanExpiring } from "../inbox/subscriber-items.ts";
 import { kinds } from "../ops/kinds.ts";
-import { getOpsRow, putOpsItem, toOpsItem } from "../ops/store.ts";
+import { getOpsRow, updateOpsRow } from "../ops/store.ts";
 import { listSubscriberInboxes } from "../ops/subscribers.ts";
 
 /** Ops stores the progress, and lists the subscribers' inboxes. */
@@ -27,12 +28,15 @@ export interface MigrationResult {
 }
 
 /**
- * Gives a receipt to each event that version 0.1 recorded, and removes the TTL that version 0.1 set in
- * subscribers' inboxes.
+ * Gives a receipt to each inbox row of format 1, and removes the TTL that format 1 has in subscribers'
+ * inboxes.
  *
  * Each step can be repeated, and progress is saved after it. So a run can be killed at any point, and
- * two runs can overlap. Passes are repeated, because old code can write more rows during a deploy or
- * after a rollback. Between passes, a run costs one read per table.
+ * two runs can overlap.
+ *
+ * Functions that write format 1 can still run during the first pass, so each table gets at least one
+ * more. Its migration ends with the first later pass that finds nothing. Between passes and after the
+ * end, a run reads only each table's progress and creation time.
  *
  * It never throws.
  */
@@ -63,14 +67,21 @@ interface Run extends MigrationTables {
   written: number;
 }
 
-/** Far less than the shortest retention, which is one day. */
+/**
+ * Longer than an invocation can last, and far less than the shortest retention, which is one day.
+ * The consumer's own update is over by then: the sweeper's policy has the consumer's ARN, so a deploy
+ * updates the consumer first.
+ */
 const INBOX_PASS_INTERVAL = HOUR_MILLISECONDS;
-/** Far less than the 400 days after which version 0.1 let a subscriber's row expire. */
+/**
+ * Long enough to finish a deploy that has failed before it reached a subscriber, and far less than
+ * the 400 days after which a subscriber's row of format 1 expires.
+ */
 const SUBSCRIBER_PASS_INTERVAL = 30 * DAY_MILLISECONDS;
 /** A row appears in the index some time after its `recorded_at`, so passes overlap by this much. */
 const OVERLAP = 15 * MINUTE_MILLISECONDS;
 /**
- * Version 0.1 set a TTL of 30 days, and DynamoDB deletes a few days later. Rows that are older
+ * Format 1 has a TTL of 30 days, and DynamoDB deletes a few days later. Rows that are older
  * mostly have no TTL.
  */
 const EXPIRING_AGE = 35 * DAY_MILLISECONDS;
@@ -100,12 +111,13 @@ async function migrateInbox(run: Run): Promise<void> {
             ...buildRanges(0, now - EXPIRING_AGE),
           ]
         : buildRanges(previous - OVERLAP, now + MINUTE_MILLISECONDS),
-    async step(range) {
+    async step(range, saveFound) {
       const timeline = toTimelineRange(range.shard, range);
       const page = { startKey: range.lastKey, limit: limits.batchGetKeys };
       const { entries, lastKey } = await queryIndex(run, timeline, page, createAbortOptions(run));
       await addMissingReceipts(
         entries.map(({ id }) => id),
+        saveFound,
         run,
       );
       return lastKey && { ...range, lastKey };
@@ -117,15 +129,23 @@ async function migrateInbox(run: Run): Promise<void> {
  * The writes need no condition. While an inbox row exists, no consumer can write its receipt, and
  * another run of this migration writes the same item.
  */
-async function addMissingReceipts(eventIds: readonly string[], run: Run): Promise<void> {
+async function addMissingReceipts(
+  eventIds: readonly string[],
+  saveFound: () => Promise<void>,
+  run: Run,
+): Promise<void> {
   const inbox = pickTable(run, "ProcessedEvents");
   const receipts = await findReceipts(run, eventIds, createReadOptions(run.timeLeft));
   const missing = eventIds.filter((id) => !receipts.has(id));
   for (const ids of inBatches(missing, { maxEntries: limits.batchWriteItems })) {
-    const rows = await findItems(inbox, ids, createReadOptions(run.timeLeft));
-    const puts = [...rows.values()].map((row) => addReceipt(run.tables, readRow(row)));
+    const items = await findItems(inbox, ids, createReadOptions(run.timeLeft));
+    const rows = [...items.values()].map(readRow);
+    // Today's consumer also writes a row without a receipt, if its transaction has no room for one.
+    // That row never expires, and must not keep the migration going.
+    if (rows.some(({ keep }) => !keep)) await saveFound();
+    const puts = rows.map((row) => addReceipt(run.tables, row));
     await batchWrite(inbox, puts, run.timeLeft);
-    run.written += rows.size;
+    run.written += rows.length;
   }
 }
 
@@ -136,8 +156,9 @@ async function migrateSubscriberInbox(tableName: string, run: Run): Promise<void
   };
   await continuePass<{ readonly lastKey?: Item }>(tableName, SUBSCRIBER_PASS_INTERVAL, run, {
     start: () => [{}],
-    async step(cursor) {
+    async step(cursor, saveFound) {
       const { keys, lastKey } = await scanExpiring(inbox, cursor.lastKey, createAbortOptions(run));
+      if (keys.length > 0) await saveFound();
       await pMap(keys, removeTtl, CONCURRENCY);
       return lastKey && { lastKey };
     },
@@ -148,11 +169,17 @@ async function migrateSubscriberInbox(tableName: string, run: Run): Promise<void
 interface Pass<Cursor> {
   /** @param previous when the previous pass started; both in epoch milliseconds */
   start(now: number, previous: number | undefined): Cursor[];
-  /** Migrates one page. @returns the next position; undefined after the last page */
-  step(cursor: Cursor): Promise<Cursor | undefined>;
+  /**
+   * Migrates one page.
+   *
+   * @param saveFound call it before changing an old row. Otherwise a run that is killed after the
+   *   change would leave a pass that seems to have found nothing.
+   * @returns the next position; undefined after the last page
+   */
+  step(cursor: Cursor, saveFound: () => Promise<void>): Promise<Cursor | undefined>;
 }
 
-/** Continues the table's unfinished pass, or starts a new one if the interval is over. */
+/** Continues the table's unfinished pass, or starts a new one if one is needed and due. */
 async function continuePass<Cursor>(
   table: string,
   intervalMilliseconds: number,
@@ -160,22 +187,59 @@ async function continuePass<Cursor>(
   pass: Pass<Cursor>,
 ): Promise<void> {
   const row = kinds.migration.row(table);
-  const saved = await getOpsRow(row, run, createAbortOptions(run));
+  const [stored, table_created_at] = await Promise.all([
+    getOpsRow(row, run, createAbortOptions(run)),
+    fetchCreationTime(table, run),
+  ]);
+  // A table that is restored under a name that was used before can have old rows again. The name's
+  // progress is then that of another table. Progress without a creation time may be too.
+  const saved = stored?.table_created_at === table_created_at ? stored : undefined;
   let startedAt = saved?.started_at;
   let cursors: readonly Cursor[] = JSON.parse(saved?.cursors ?? "[]");
-  while (hasTime(run)) {
-    if (startedAt === undefined || cursors.length === 0) {
-      const now = run.clock();
-      if (startedAt !== undefined && now < startedAt + intervalMilliseconds) return;
-      cursors = pass.start(now, startedAt);
-      startedAt = now;
+
+  if (startedAt === undefined || cursors.length === 0) {
+    const now = run.clock();
+    if (startedAt !== undefined) {
+      // The last pass is a later one than that of `found_at`, so it has found nothing. The margin is
+      // for two overlapping runs, which start the same pass a few seconds apart.
+      const hasEnded = startedAt >= (saved?.found_at ?? startedAt) + intervalMilliseconds / 2;
+      if (hasEnded || now < startedAt + intervalMilliseconds) return;
     }
-    const nextCursors = await pMap(cursors.slice(0, limits.shardCount), pass.step, CONCURRENCY);
+    cursors = pass.start(now, startedAt);
+    startedAt = now;
+  }
+
+  const started_at = startedAt;
+  // An update, so that an overlapping run that has found nothing keeps this run's `found_at`.
+  const save = (needsAnotherPass: boolean) => {
+    const progress = { table_created_at, started_at, cursors: JSON.stringify(cursors) };
+    const columns = needsAnotherPass ? { ...progress, found_at: started_at } : progress;
+    return updateOpsRow(row, columns, run.clock(), run, createAbortOptions(run));
+  };
+  let savingFound: Promise<void> | undefined;
+  const saveFound = () => {
+    savingFound ??= save(true);
+    return savingFound;
+  };
+  const isFirstPass = saved === undefined;
+  const step = (cursor: Cursor) => pass.step(cursor, saveFound);
+  while (cursors.length > 0 && hasTime(run)) {
+    const nextCursors = await pMap(cursors.slice(0, limits.shardCount), step, CONCURRENCY);
     cursors = [
       ...nextCursors.filter((cursor) => cursor !== undefined),
       ...cursors.slice(limits.shardCount),
     ];
-    const progress = { started_at: startedAt, cursors: JSON.stringify(cursors) };
-    await putOpsItem(toOpsItem(row, progress, run.clock()), run, createAbortOptions(run));
+    await save(isFirstPass);
   }
+  // After an outage, the pass that was finished just now can be old, and the next one is due.
+  if (cursors.length === 0 && run.clock() >= started_at + intervalMilliseconds)
+    await continuePass(table, intervalMilliseconds, run, pass);
+}
+
+/** @returns epoch milliseconds. A restore creates a new table, so this time tells the two apart. */
+async function fetchCreationTime(TableName: string, run: Run): Promise<number> {
+  const describe = new DescribeTableCommand({ TableName });
+  const { Table } = await run.dynamodb.send(describe, createAbortOptions(run));
+  if (Table?.CreationDateTime === undefined) throw new Error(`${TableName} has no creation time`);
+  return Table.CreationDateTime.getTime();
 }

@@ -7,6 +7,7 @@ import {
   type BatchWriteItemInput,
   ConditionalCheckFailedException,
   DeleteItemCommand,
+  DescribeTableCommand,
   GetItemCommand,
   IdempotentParameterMismatchException,
   PutItemCommand,
@@ -169,6 +170,8 @@ export class Store {
       const Item = rows.get(formatKey(table, Key));
       return Item === undefined ? {} : { Item };
     }
+    // No table is restored here, so one time serves all.
+    if (command instanceof DescribeTableCommand) return { Table: { CreationDateTime: new Date(0) } };
     if (command instanceof BatchGetItemCommand) return this.#batchGet(command.input, circumstances);
     if (command instanceof BatchWriteItemCommand)
       return this.#batchWrite(command.input, circumstances);

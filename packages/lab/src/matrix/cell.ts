@@ -96,7 +96,7 @@ async function prepare(run: CellRun): Promise<void> {
       ja: "レシートなし（バージョン 0.1 と同じ状態）",
     });
   }
-  // The migration runs once an hour, and 15 minutes are longer than a sweep's lease and grace
+  // The migration's passes are an hour apart, and 15 minutes are longer than a sweep's lease and grace
   // period.
   if (tasks[task].actor === "sweeper") run.letTimePass(task === "migration" ? 60 : 15);
 }

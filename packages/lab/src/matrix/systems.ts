@@ -99,7 +99,7 @@ export const systems: readonly System[] = [
       delete: matchCall("DeleteMessageBatch"),
       "start-job": matchCall("TransactWriteItems", /"audit"/),
       receipts: matchCall("BatchWriteItem"),
-      "save-progress": matchCall("PutItem", /"migration"/),
+      "save-progress": matchCall("UpdateItem", /"migration"/),
     },
   },
   {

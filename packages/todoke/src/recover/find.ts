@@ -4,9 +4,10 @@
 // losses are certain.
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { isoTime, sleep } from "@todoke/core/base/time";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { scanItems } from "@todoke/core/dynamodb/pages";
 import { createReadOptions, findItems } from "@todoke/core/inbox/reads";
-import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
+import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import { buildSubscriberKeys, isOfType } from "@todoke/core/subscriber/key";
 import { UsageError } from "@todoke/local/base/usage-error";
@@ -142,16 +143,26 @@ function findUnsureReason(event: Recorded, row?: InboxRow, period?: Period): Los
 /** Reads receipts and not the timeline, because receipts outlive their inbox rows. */
 async function* scanRecordedEvents(search: Search): AsyncGenerator<readonly Recorded[]> {
   for await (const items of scanItems(search.dynamodb, search.inbox)) {
-    const events = items.flatMap((item): Recorded | [] => {
-      // A superseded event has a receipt, but has written nothing.
-      if (!isReceiptKey(item.event_id?.S ?? "") || item.superseded?.BOOL) return [];
-      const { event_id, event_type, recorded_at, digest } = readReceipt(item);
-      // Receipts that 0.1 wrote have no digest. That version could not write to Postgres.
+    // A superseded event has a receipt, but has written nothing.
+    const receipts = items
+      .filter((item) => isReceiptKey(item.event_id?.S ?? "") && !item.superseded?.BOOL)
+      .map(readReceipt);
+    const proofs = [...receipts, ...(await findRowsWithoutReceipt(items, search))];
+    const events = proofs.flatMap(({ event_id, event_type, recorded_at, digest }): Recorded | [] => {
+      // A stored receipt can lack the digest. Its event is older than any write to Postgres.
       if (digest === undefined && search.subscriber === undefined) return [];
       return event_type && recorded_at ? { event_id, event_type, recorded_at } : [];
     });
     yield await keepHandledEvents(events, search);
   }
+}
+
+/** If an event's transaction had no room for a receipt, its inbox row is kept and serves as one. */
+async function findRowsWithoutReceipt(items: readonly Item[], search: Search): Promise<InboxRow[]> {
+  const rows = items.filter(({ keep }) => keep?.BOOL).map(readRow);
+  const keys = rows.map(({ event_id }) => receiptKey(event_id));
+  const receipts = await fetchItems(search.inbox, keys, search);
+  return rows.filter(({ event_id }) => !receipts.has(receiptKey(event_id)));
 }
 
 /**
