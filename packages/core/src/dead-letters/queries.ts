@@ -6,7 +6,7 @@
 
 import { QueryCommand, type QueryCommandInput } from "@aws-sdk/client-dynamodb";
 import { sumCounts } from "../base/sum.ts";
-import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
+import type { Item } from "../dynamodb/attribute-value.ts";
 import { queryAll, queryPages } from "../dynamodb/pages.ts";
 import { type Operation, toInput } from "../dynamodb/requests.ts";
 import { DeadLetterEntity, GroupCounterEntity } from "./entity.ts";
@@ -14,6 +14,7 @@ import {
   countersPartition,
   type GroupCounter,
   groupShard,
+  parseCounter,
   SHARD_COUNT,
   timeShard,
 } from "./items.ts";
@@ -56,8 +57,7 @@ export async function readCounters(
   const query = GroupCounterEntity.query.byId({ pk: countersPartition(kind) });
   const input = { ...toInput(query, table.tables.TodokeDeadLetters), ConsistentRead: true };
   const { items } = await queryAll(input, table.dynamodb);
-  // Only `counterWrites` writes these items.
-  return items.map((item) => toPlain(item) as unknown as GroupCounter);
+  return items.map(parseCounter);
 }
 
 const allShards = Array.from({ length: SHARD_COUNT }, (_, shard) => shard);

@@ -100,10 +100,7 @@ export interface DeadLetterRow {
   readonly detail?: string | undefined;
   /** `detail` without ids and numbers. */
   readonly error?: string | undefined;
-  /**
-   * The facts of `detail`. Read them with `parseErrorFacts`, because rows that 0.6 or earlier wrote have
-   * none.
-   */
+  /** The facts of `detail`. A stored row can lack them, and `parseRow` then adds them. */
   readonly error_facts?: StoredFacts | undefined;
   readonly event_id?: string | undefined;
   /** The id was taken from an unchecked body. It is payload: hidden from viewers, and erased. */

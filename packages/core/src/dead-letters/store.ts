@@ -5,7 +5,8 @@ import { isoTime, type TimeLeft } from "../base/time.ts";
 import { findEventIdWarning } from "../definition/event-id.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
-import { OLD_CRASHED, parseErrorFacts, toStoredFacts } from "../upgrades/stored-errors.ts";
+import { toStoredFacts } from "../ops/stored-facts.ts";
+import { OLD_CRASHED, withErrorFacts } from "../upgrades/stored-errors.ts";
 import { packMessage, searchColumns } from "./items.ts";
 import {
   closed,
@@ -33,7 +34,7 @@ export interface FailedMessage {
   /** Epoch milliseconds. */
   readonly at: number;
   readonly detail?: string | undefined;
-  /** The facts of `detail`. A copy that an older version has queued has only the text. */
+  /** The facts of `detail`. A queued copy can have only the text. */
   readonly facts?: ErrorFacts | undefined;
   readonly eventId?: string | undefined;
   /**
@@ -188,10 +189,10 @@ function toFailureColumns(failure: FailedMessage) {
   const event_type = failure.eventType && printable(failure.eventType, 200);
   const detail = failure.detail && printable(failure.detail, 2_000);
   const error = detail && normalizeError(reason, detail);
-  const error_facts = toStoredFacts(failure.facts, detail);
-  const facts = parseErrorFacts({ reason, error_facts }, detail);
-  // A crash keeps the text that older versions wrote for it, so that it joins the groups that they
-  // have stored.
+  const stated = toStoredFacts(failure.facts, detail);
+  const { error_facts } = withErrorFacts({ reason, error_facts: stated }, detail);
+  const facts: ErrorFacts = error_facts ?? {};
+  // The ids of stored groups of crashes are hashes of this text.
   const cause = facts.case === "crashed" ? OLD_CRASHED : (placeOfError(reason, facts) ?? error);
   // The dashboard's card for a group names the sender, so all rows of a group must have the same
   // one.

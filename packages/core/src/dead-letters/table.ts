@@ -5,7 +5,7 @@ import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { limits } from "../base/limits.ts";
 import { abortBefore, backoffMilliseconds, isoTime, type TimeLeft } from "../base/time.ts";
-import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
+import type { Item } from "../dynamodb/attribute-value.ts";
 import { batchGet } from "../dynamodb/get-items.ts";
 import { pickTable, type TableHandle } from "../dynamodb/handle.ts";
 import { transact } from "../dynamodb/transaction.ts";
@@ -16,7 +16,8 @@ import {
   bodyWrites,
   counterKey,
   counterWrites,
-  type GroupCounter,
+  parseCounter,
+  parseRow,
   groupMoves,
   jobWrites,
   type RowChange,
@@ -51,8 +52,7 @@ export async function readDeadLetters(
   return new Map(
     messageIds.flatMap((id) => {
       const item = byId.get(id);
-      // Only `rowWrite` writes these items.
-      return item ? [[id, toPlain(item) as unknown as DeadLetterRow]] : [];
+      return item ? [[id, parseRow(item)]] : [];
     }),
   );
 }
@@ -93,10 +93,7 @@ export async function writesOf(
   const { tables } = table;
   const counterMoves = changes.flatMap(groupMoves);
   const keys = counterMoves.map(({ row }) => counterKey(row));
-  // Only `counterWrites` writes these items.
-  const counters = (await readItems(keys, table, timeLeft)).map(
-    (item) => toPlain(item) as unknown as GroupCounter,
-  );
+  const counters = (await readItems(keys, table, timeLeft)).map(parseCounter);
   const now = isoTime(table.clock());
   return [
     ...changes.flatMap((change) => [

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseErrorFacts } from "../upgrades/stored-errors.ts";
+import { withErrorFacts } from "../upgrades/stored-errors.ts";
 import { guessEventId, normalizeError, placeOfError, searchableText } from "./text.ts";
 
 test.each([
@@ -49,7 +49,8 @@ test.each([
   ["subscriber_failed", "Error: no mailbox (sato@example.jp)", undefined],
   ["schema_failed", "name: is too long (at src/a.ts:7)", undefined],
 ])("the place of an error has nothing of its message: %s %s", (reason, detail, expected) => {
-  expect(placeOfError(reason, parseErrorFacts({ reason }, detail))).toBe(expected);
+  const { error_facts = {} } = withErrorFacts({ reason, error_facts: undefined }, detail);
+  expect(placeOfError(reason, error_facts)).toBe(expected);
 });
 
 test("a search sees values as people write them, also inside an envelope", () => {

@@ -7,6 +7,7 @@ import type { RetryColumns } from "../ops/columns.ts";
 import { kinds, type OpsKind, type OpsRow } from "../ops/kinds.ts";
 import { buildOpsQuery, deleteOpsRow, findOpsItems, pickOpsRow, toOpsKey } from "../ops/store.ts";
 import type { OpsTable, Page, Paging } from "../ops/table.ts";
+import { withErrorFacts } from "../upgrades/stored-errors.ts";
 
 export interface ExpiredRetry {
   readonly id: string;
@@ -71,7 +72,7 @@ interface LastError extends Pick<RetryColumns, "error" | "error_facts"> {
  */
 export type LastErrorRow = OpsRow<LastError>;
 
-/** Subscribers up to version 0.3 write this row in place of a retry row. */
+/** A stored message can have this row in place of a retry row. Nothing writes it any more. */
 export const toFailureNoteRow = (messageId: string): LastErrorRow =>
   kinds.subscriberFailure.row(messageId);
 
@@ -81,7 +82,10 @@ export async function findLastErrors(
   table: OpsTable,
 ): Promise<(LastError | undefined)[]> {
   const items = await findOpsItems(rows.map(toOpsKey), table);
-  return rows.map((row) => pickOpsRow(row, items));
+  return rows.map((row) => {
+ const stored = pickOpsRow(row, items);
+ return stored && withErrorFacts({ ...stored, reason: "handler_failed" }, stored.error);
+ });
 }
 
 /**

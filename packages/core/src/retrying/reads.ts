@@ -14,6 +14,7 @@ import {
   toOpsKey,
 } from "../ops/store.ts";
 import type { OpsTable, Stored } from "../ops/table.ts";
+import { withErrorFacts } from "../upgrades/stored-errors.ts";
 import { listRetryKinds, toRetryRow } from "./rows.ts";
 
 /** What lists and the overview need. */
@@ -41,6 +42,8 @@ const COLUMNS = [
   "expires_at",
 ] as const;
 export type StoredRetry = Pick<Stored<RetryColumns>, (typeof COLUMNS)[number]>;
+
+const withFacts = (row: Stored<RetryColumns>) => withErrorFacts(row, row.error);
 
 /**
  * An eventually consistent read of one reader's rows.
@@ -71,7 +74,7 @@ async function readShard(kind: OpsKind<RetryColumns>, limit: number, table: OpsT
     Limit: limit - rows.length,
   });
   for await (const { items, isLast } of queryPages(buildInput, table.dynamodb)) {
-    rows.push(...items.map((item) => parseOpsItem(kind, sortColumns(item))));
+    rows.push(...items.map((item) => withFacts(parseOpsItem(kind, sortColumns(item)))));
     if (rows.length >= limit) return { rows, isCapped: !isLast };
   }
   return { rows, isCapped: false };
@@ -96,7 +99,7 @@ export async function findRetryRows(
   const keys = ids.map((id) => toOpsKey(toRetryRow(reader, id)));
   const items = await findOpsItems(keys, table, { columns: COLUMNS });
   // The kind only gives the result its type, so any shard will do.
-  return items.map((item) => parseOpsItem(kinds.retry(reader, 0), item));
+  return items.map((item) => withFacts(parseOpsItem(kinds.retry(reader, 0), item)));
 }
 
 /** Reads all columns, for several readers at once. @returns a function that gives each row, if it exists */
@@ -106,7 +109,10 @@ export async function findWholeRetryRows(
 ): Promise<(reader: QueueReader, id: string) => Stored<RetryColumns> | undefined> {
   const keys = rowsToRead.map(({ reader, id }) => toOpsKey(toRetryRow(reader, id)));
   const items = await findOpsItems(keys, table);
-  return (reader, id) => pickOpsRow(toRetryRow(reader, id), items);
+  return (reader, id) => {
+ const row = pickOpsRow(toRetryRow(reader, id), items);
+ return row && withFacts(row);
+ };
 }
 
 /** One reader's rows among the items of `findRetryItemsOfEvent`. */
@@ -115,7 +121,7 @@ export const pickRetryRows = (
   items: readonly Item[],
 ): Stored<RetryColumns>[] =>
   listRetryKinds(reader).flatMap((kind) =>
-    items.filter((item) => item.kind?.S === kind.kind).map((item) => parseOpsItem(kind, item)),
+    items.filter((item) => item.kind?.S === kind.kind).map((item) => withFacts(parseOpsItem(kind, item))),
   );
 
 /**

@@ -1,30 +1,20 @@
-// Versions up to 0.6 store an error only as a text, so its facts must be found by its wording. The
-// patterns here are for the words of those versions. Do not adapt them when a message changes.
+// Formats 1 to 6 store an error only as a text, so its facts must be found by its wording. The
+// patterns here are for the words of those formats. Do not adapt them when a message changes.
 import { type ErrorFacts, parseThrownFacts, type StoredFacts } from "../base/error-facts.ts";
-import { sha256Hex } from "../messages/fingerprint.ts";
-
-const hashErrorText = (text: string): string => sha256Hex(text).slice(0, 8);
+import { hashErrorText, toStoredFacts } from "../ops/stored-facts.ts";
 
 /**
- * After a rollback, version 0.6 replaces the text of a row, and keeps the columns that it does not
- * know. The hash then shows that the facts are those of an earlier error.
+ * Call it where a row is read. Its `error_facts` are then those of its error, whatever its format.
  *
- * @param text exactly as the row stores it
+ * A writer of format 6 replaces the text of a row, and keeps the columns that it does not know. The
+ * hash then shows that the stored facts are those of an earlier error.
  */
-export const toStoredFacts = (
-  facts: ErrorFacts | undefined,
-  text: string | undefined,
-): StoredFacts | undefined =>
-  facts && text ? { ...facts, text_hash: hashErrorText(text) } : undefined;
-
-/** The facts of a row's error, whichever version has written it. */
-export function parseErrorFacts(
-  row: { readonly reason: string; readonly error_facts?: StoredFacts | undefined },
-  text: string | undefined,
-): ErrorFacts {
-  if (text === undefined) return {};
-  const { text_hash, ...facts } = row.error_facts ?? {};
-  return text_hash === hashErrorText(text) ? facts : parseFactsFromOldText(row.reason, text);
+export function withErrorFacts<
+  Row extends { readonly reason: string; readonly error_facts?: StoredFacts | undefined },
+>(row: Row, text: string | undefined): Row {
+  if (row.error_facts?.text_hash === (text ? hashErrorText(text) : undefined)) return row;
+  const facts = text ? parseFactsFromOldText(row.reason, text) : undefined;
+  return { ...row, error_facts: toStoredFacts(facts, text) };
 }
 
 // The ids of stored groups are hashes of these two texts, so current rows are grouped by them too.

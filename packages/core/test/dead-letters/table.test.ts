@@ -65,6 +65,7 @@ test("a dead letter is stored as a row, a body and a count", async () => {
   const cause = { group, shard: 4, reason: "not_json", error: "line #", event_type: "t" };
   expect(group).toHaveLength(16);
   expect(await read("m")).toEqual({
+    error_facts: { text_hash: "5d705f9b" },
     former: [{ until: "2026-05-20T00:00:00.000Z" }],
     pk: "message m",
     sk: "row",

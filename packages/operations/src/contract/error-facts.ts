@@ -71,7 +71,7 @@ export const toEarlierAttempt = ({
   ...(stored_result && { stored_result }),
 });
 
-export const toErrorFields = (facts: ErrorFacts): ErrorFields => ({
+export const toErrorFields = (facts: ErrorFacts = {}): ErrorFields => ({
   error_case: facts.case,
   error_function: facts.function,
   error_class:

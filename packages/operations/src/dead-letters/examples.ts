@@ -3,7 +3,6 @@ import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import { findNewestInGroup } from "@todoke/core/dead-letters/queries";
 import { type DeadLetterTable, readDeadLetters } from "@todoke/core/dead-letters/table";
 import { withoutAdvice } from "@todoke/core/dead-letters/text";
-import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
 import pMap from "p-map";
 import { type EarlierAttempt, toEarlierAttempt } from "../contract/error-facts.ts";
 
@@ -36,7 +35,7 @@ export async function readExamples(
   return new Map(
     rows.map((row) => {
       const example = row.detail && withoutAdvice(row.reason, row.detail);
-      return [row.group, { example, ...toEarlierAttempt(parseErrorFacts(row, row.detail)) }];
+      return [row.group, { example, ...toEarlierAttempt(row.error_facts) }];
     }),
   );
 }

@@ -7,7 +7,6 @@ import { countByGroup, queryRows, readCounters } from "@todoke/core/dead-letters
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { normalizeError } from "@todoke/core/dead-letters/text";
 import { listDeploys } from "@todoke/core/ops/deploys";
-import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
 import pMap from "p-map";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
@@ -55,7 +54,7 @@ export async function readGroups(
   const stored = await readCounters(kind, context);
   const byGroup = Map.groupBy(stored, ({ group }) => group);
   const facts = new Map(
-    stored.map((counter) => [counter.group, parseErrorFacts(counter, counter.error)]),
+    stored.map((counter) => [counter.group, counter.error_facts]),
   );
   const factsOf = ({ id }: Pick<c.DeadLetterGroup, "id">) => facts.get(id) ?? {};
   const groups = Array.from(byGroup, ([id, counters]): c.DeadLetterGroup => {

@@ -27,7 +27,7 @@ test.each<[string, string, Given]>([
   ["that names an unknown row", "foreign", { label: named }],
   ["left to another sweeper", "foreign", { label: { ...named, store_in: "Other" } }],
   ["that a job has redriven", "moved", { label: { ...named, job_id: "job" }, row }],
-  ["that names no row", "old_version", { label: {}, isSupplied: true }],
+  ["that names no row", "unnamed_row", { label: {}, isSupplied: true }],
   ["left to the sweeper", "without_row", { label: left }],
   ["that the sweeper has stored", "copy", { label: left, row }],
   [

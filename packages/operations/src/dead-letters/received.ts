@@ -28,8 +28,7 @@ import {
 } from "@todoke/core/retrying/left-over";
 import { toRetryRow } from "@todoke/core/retrying/rows";
 import { readNotification } from "@todoke/core/subscriber/subscriber";
-import { isLabelWithoutRow } from "@todoke/core/upgrades/queued-dead-letters";
-import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
+import { findUnstoredForm } from "@todoke/core/upgrades/queued-dead-letters";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import type { Subscription } from "../base/subscriptions.ts";
@@ -112,9 +111,9 @@ const CASES = {
    * up on it.
    */
   moved_without_row: { isMoved: true, isCopy: false, rowFrom: "label", sourceFrom: "message" },
-  /** Version 0.1 sent the message, so its label names no row. */
-  old_version: { isMoved: false, isCopy: false, rowFrom: "body", sourceFrom: "message" },
-  /** The consumer may not write to the table, and has left the row to the sweeper. */
+  /** The label names no row, so the message is all there is of its dead letter. */
+  unnamed_row: { isMoved: false, isCopy: false, rowFrom: "body", sourceFrom: "message" },
+  /** The label names a row that the consumer has left to the sweeper. */
   without_row: { isMoved: false, isCopy: false, rowFrom: "label", sourceFrom: "label" },
   /** The row exists, and already has this failure. */
   copy: { isMoved: false, isCopy: true, rowFrom: "label", sourceFrom: "label" },
@@ -140,7 +139,8 @@ export function classifyDeadLetterMessage(
 ): keyof typeof CASES | "foreign" {
   const label = parseLabel(message);
   const movedFrom = message.Attributes?.DeadLetterQueueSourceArn?.split(":").at(-1);
-  const isLeftToSweeper = label?.store_in === tables.TodokeDeadLetters;
+  const unstored = label && findUnstoredForm(label, tables.TodokeDeadLetters);
+  const isLeftToSweeper = unstored === "left_to_sweeper";
 
   if (movedFrom !== undefined) {
     if (movedFrom !== queues.events.split("/").at(-1)) return "foreign";
@@ -149,11 +149,11 @@ export function classifyDeadLetterMessage(
   // In a queue that the app supplied, only proof makes a message ours.
   if (label === undefined) return queues.deadLettersSupplied ? "foreign" : "moved";
   // A label that names an unknown row is from another component.
-  if (!row && !isLeftToSweeper && !isLabelWithoutRow(label)) return "foreign";
+  if (!row && unstored === undefined) return "foreign";
   // A redrive sets `job_id`, and the consumer keeps it only in a copy that it leaves to the
   // sweeper. So a job has sent this message to the event queue, and only SQS can have put it here.
   if (label.job_id !== undefined && !isLeftToSweeper) return "moved";
-  if (isLabelWithoutRow(label)) return "old_version";
+  if (unstored === "unnamed_row") return "unnamed_row";
   if (!row) return "without_row";
   // A message that was left to the sweeper can already have a row. If the sweeper has stored that
   // row from this message, it is newer than the message. An older row has an earlier failure.
@@ -294,7 +294,7 @@ interface LastAttempt {
   readonly row: LastErrorRow;
   readonly queueArn: string | undefined;
   readonly error: string | undefined;
-  readonly facts: ErrorFacts;
+  readonly facts: ErrorFacts | undefined;
 }
 
 /** SQS keeps the id when it moves a message, so the subscriber's retry row has its last error. */
@@ -314,8 +314,8 @@ async function readLastAttempts(
       queueArn,
       row: toRetryRow({ queueArn }, MessageId),
     }));
-    // A subscriber that runs 0.3 or older stores a failure note instead of a retry row. A retry row
-    // is newer, so it comes last and wins.
+    // A message can have a failure note instead of a retry row. A retry row is newer, so it comes
+    // last and wins.
     return [{ message, queueArn: source, row: toFailureNoteRow(MessageId) }, ...retries];
   });
   const rows = candidates.map(({ row }) => row);
@@ -324,9 +324,9 @@ async function readLastAttempts(
   for (const [index, { message, queueArn, row }] of candidates.entries()) {
     const stored = lastErrors[index];
     if (stored === undefined) continue;
-    const { error = attempts.get(message)?.error, error_facts, queue_arn } = stored;
-    const facts = parseErrorFacts({ reason: "handler_failed", error_facts }, error);
-    attempts.set(message, { row, queueArn: queueArn ?? queue_arn, error, facts });
+    const own = { error: stored.error, facts: stored.error_facts };
+    const { error, facts } = own.error === undefined ? (attempts.get(message) ?? own) : own;
+    attempts.set(message, { row, queueArn: queueArn ?? stored.queue_arn, error, facts });
   }
   return attempts;
 }

@@ -7,7 +7,6 @@ import { bodyTtl, type DeadLetterRow, isGuess } from "@todoke/core/dead-letters/
 import { readMessages } from "@todoke/core/dead-letters/table";
 import { createReadOptions, findReceipts } from "@todoke/core/inbox/reads";
 import { listDeploys } from "@todoke/core/ops/deploys";
-import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
 import { findDeployBefore } from "../activity/deploys.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -77,7 +76,7 @@ export async function loadDeadLetterViews(
       id_from_body: row.event_id_guessed,
       event_id_guessed: isGuess(row) || undefined,
       detail: row.detail,
-      ...toErrorFields(parseErrorFacts(row, row.detail)),
+      ...toErrorFields(row.error_facts),
       corrected: row.corrected !== undefined,
       body_expires_at: ttl === undefined || row.erased_at ? undefined : isoTime(ttl * 1_000),
       erased_at: row.erased_at,

@@ -2,6 +2,7 @@
 import { sumCounts } from "@todoke/core/base/sum";
 import { type JobResultRow, listJobResults, listOutcomeCounts } from "@todoke/core/ops/job-results";
 import type { Job } from "@todoke/core/ops/jobs";
+import { withIdOrigin } from "@todoke/core/upgrades/queued-dead-letters";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 
@@ -10,6 +11,11 @@ export interface JobRow extends Omit<c.Job, "kind">, Omit<Job, keyof c.Job> {}
 
 export interface ResultRow extends JobResultRow {
   readonly outcome: c.JobOutcome;
+}
+
+/** A result as it is read. */
+export interface StoredResult extends ResultRow {
+  readonly event_id_guessed: boolean;
 }
 
 /** The `action` of the request that has started the job. */
@@ -26,12 +32,12 @@ export async function readJobResults(
   id: string,
   { limit, cursor }: { readonly limit?: number; readonly cursor?: string | undefined },
   context: OperationsContext,
-): Promise<{ rows: ResultRow[]; next_cursor: string | undefined }> {
+): Promise<{ rows: StoredResult[]; next_cursor: string | undefined }> {
   // One row more than the limit shows whether there is a next page.
   const paging = { limit: limit && limit + 1, cursor };
   const page = await listJobResults(id, paging, context);
   // Only jobs write results, and only with the API's outcomes.
-  const rows = page.rows.slice(0, limit) as ResultRow[];
+  const rows = page.rows.slice(0, limit).map(withIdOrigin) as StoredResult[];
   const hasMore = page.next_cursor !== undefined || rows.length < page.rows.length;
   return { rows, next_cursor: hasMore ? rows.at(-1)?.id : undefined };
 }
@@ -55,7 +61,7 @@ export async function readJobOutcomes(job: JobRow, context: OperationsContext): 
   if (job.action === "event.republish") return job.outcomes;
   // Results have only the API's outcomes.
   const counted = (await listOutcomeCounts(job.id, context)) as Outcomes;
-  // Jobs that version 0.1 wrote have their counts on the job's row.
+  // A stored job can also have counts on the job's row.
   return mergeOutcomes([...job.outcomes, ...counted]);
 }
 

@@ -4,7 +4,6 @@ import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { isGuess } from "@todoke/core/dead-letters/row";
 import { withoutAdvice } from "@todoke/core/dead-letters/text";
 import { countJobs, findJobs, listNewestJobs } from "@todoke/core/ops/jobs";
-import { mayHaveGuessedId } from "@todoke/core/upgrades/queued-dead-letters";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import type { PageRequest } from "../base/cursor.ts";
@@ -16,7 +15,7 @@ import {
   hasQueued,
   type JobRow,
   mergeOutcomes,
-  type ResultRow,
+  type StoredResult,
   readJobOutcomes,
   readJobResults,
   toJobRow,
@@ -106,9 +105,9 @@ export async function listResultsOfJob(
  */
 async function loadResultDetails(
   jobId: string,
-  results: readonly ResultRow[],
+  results: readonly StoredResult[],
   context: OperationsContext,
-): Promise<ResultRow[]> {
+): Promise<StoredResult[]> {
   // The default `[]` drops a result without a message id.
   const ids = results.flatMap(({ error, outcome, event_id, message_id = [] }) =>
     error || (outcome === "conflict" && event_id === undefined) ? message_id : [],
@@ -125,7 +124,7 @@ async function loadResultDetails(
   });
 }
 
-function toResult(row: ResultRow): c.JobResult & c.IdOrigin {
+function toResult(row: StoredResult): c.JobResult & c.IdOrigin {
   const {
     event_id = row.unsent_event_id,
     message_id,
@@ -137,13 +136,12 @@ function toResult(row: ResultRow): c.JobResult & c.IdOrigin {
   } = row;
   // `event_id_guessed` has two meanings. In the row, it says that the id is from the message's
   // body, and so is payload. In the API, it says that the id is really a guess: it is from the
-  // body, and the definition's `eventId()` did not take it. A row of version 0.1 lacks the column.
-  const isFromBody = row.event_id_guessed ?? mayHaveGuessedId(message_id, outcome);
-  const event_id_guessed = isGuess({ ...row, event_id_guessed: isFromBody }) || undefined;
+  // body, and the definition's `eventId()` did not take it.
+  const event_id_guessed = isGuess(row) || undefined;
   return {
     event_id,
     event_id_guessed,
-    id_from_body: isFromBody,
+    id_from_body: row.event_id_guessed,
     message_id,
     outcome,
     detail,

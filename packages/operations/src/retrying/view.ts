@@ -1,6 +1,5 @@
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { Stored } from "@todoke/core/ops/table";
-import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import type { Reader } from "./readers.ts";
@@ -23,7 +22,7 @@ export function toRetryingEvent(row: Stored<RetryColumns>, reader: Reader): c.Re
     deadline,
     holds_group: holdsGroup(row),
     error,
-    ...toErrorFields(parseErrorFacts(row, error)),
+    ...toErrorFields(row.error_facts),
     waits_for,
     message_group_id,
   };

@@ -1,7 +1,6 @@
 // Sorts the retrying events for the overview's rules: into failures, waits (the event waits on
 // purpose) and pauses (the handler threw `RetryAfter`).
 import { hasAskedForPause, isWait } from "@todoke/core/retrying/rows";
-import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
 import {
   type EarlierAttempt,
   type ErrorFields,
@@ -69,7 +68,7 @@ export function summarizeFailures(failures: readonly FailedRetry[]): Failing {
     since: first.failing_since,
     failed_at: findLastTried(failures).last_at,
     error: example.error ?? example.reason,
-    ...toErrorFields(parseErrorFacts(example, example.error)),
+    ...toErrorFields(example.error_facts),
     ...(errors.length === 0 && { paused_until: lastDue.next_at }),
   };
 }
@@ -80,8 +79,7 @@ export function summarizeFailures(failures: readonly FailedRetry[]): Failing {
  */
 export function findEarlierAttempt(rows: readonly RetryRow[]): EarlierAttempt {
   const findRowWithFact = (name: keyof EarlierAttempt) =>
-    // `parseErrorFacts` hashes the text, and a list can have thousands of rows.
-    rows.find((row) => row.error_facts?.[name] && parseErrorFacts(row, row.error)[name]);
+    rows.find((row) => row.error_facts?.[name]);
   return toEarlierAttempt(
     (findRowWithFact("stored_refusal") ?? findRowWithFact("stored_result"))?.error_facts,
   );
