@@ -12,7 +12,7 @@ import type { Recorder } from "@todoke/core/recording/record";
 import type { Decorators, System } from "./wiring.ts";
 
 // Building blocks for decorators. The planted bugs use them, and so does the explorer's model of a
-// process of version 0.1.
+// process that writes no receipts.
 
 /** Handles one call to AWS. It can change the input or the response, or not call `send` at all. */
 type Interceptor<Input> = (

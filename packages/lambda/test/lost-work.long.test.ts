@@ -165,7 +165,7 @@ test("the range begins when its oldest event was recorded, however late that was
   expect(await hoursAfter("after the mark", 0)).toBe(0);
 });
 
-test("a problem that version 0.6 has begun keeps its start, and gets no count that is too low", async () => {
+test("a problem that has begun without a count keeps its start, and gets no count that is too low", async () => {
   const at = isoTime(Date.now() - HOUR);
   const key = {
     kind: "subscriber or consumer warning",
@@ -268,7 +268,7 @@ test("the problem ends 30 days after its last warning, and a later one begins an
   expect(await lostWork()).toMatchObject([{ event_ids: ["C"] }]);
 });
 
-test("a row with the two days of versions 0.6 and 0.7 ends after one", async () => {
+test("a row with a TTL of two days ends after one", async () => {
   const deliver = start(callsTwice);
   await deliver("A");
   const row = (await world.rows.all("Ops")).find(({ code }) => code === "once_repeated");

@@ -226,7 +226,7 @@ test("one right signature among several is enough", async () => {
   expect(await deliver("standard", body, svix)).toMatchObject({ sent: [{ id: "standard/1" }] });
 });
 
-test("an id that version 0.4 has accepted stays as it is", async () => {
+test("an id that may be stored already stays as it is", async () => {
   const headers = { ...(await signers.github(body)), "x-github-delivery": "a, a" };
   expect(await deliver("github", body, headers)).toMatchObject({ sent: [{ id: "github/a, a" }] });
 });

@@ -52,13 +52,13 @@ describe("a retry row", () => {
     expect(await listed()).toMatchObject({ error: "Error" });
   });
 
-  test("that 0.6 has updated does not show the facts of the earlier error", async () => {
+  test("whose text alone was replaced does not show the facts of the earlier error", async () => {
     await save(OLD, { facts });
     await save("load() failed: TypeError: Sato");
     expect(await causeOf("load_failing")).toMatchObject({ error: "load() failed: TypeError" });
   });
 
-  test("of a crash in 0.6 is a crash", async () => {
+  test("with only the text of a crash is a crash", async () => {
     await save(OLD_CRASH);
     expect(await listed()).toMatchObject({ error: OLD_CRASH, error_case: "crashed" });
   });
@@ -105,7 +105,7 @@ describe("a dead letter", () => {
     expect(await cases()).toEqual([expected, expected]);
   });
 
-  test("that 0.6 has updated does not show the facts of the earlier error", async () => {
+  test("whose text alone was replaced does not show the facts of the earlier error", async () => {
     await store({ reason: "unknown_type", detail: UNCONFIRMED, facts: unconfirmed });
     const rows = (await world.rows.all("TodokeDeadLetters")).filter(({ reason }) => reason);
     const error = '"order.lost" is not registered';
@@ -114,7 +114,7 @@ describe("a dead letter", () => {
     expect(await cases()).toEqual([undefined, undefined]);
   });
 
-  test("with other words joins the group that 0.6 has for its throw", async () => {
+  test("with other words joins the stored group of its throw", async () => {
     const reason = "definition_failed";
     const facts = { function: "write()", class: "TypeError", location: "src/a.ts:7" };
     await store({ reason, detail: "write() failed: TypeError: Sato (at src/a.ts:7)" });
@@ -131,7 +131,7 @@ describe("a dead letter", () => {
     );
   });
 
-  test("of a subscriber that crashed says so, and joins the group of 0.6", async () => {
+  test("of a subscriber that crashed says so, and joins the stored group", async () => {
     const queueArn = "arn:aws:sqs:ap-northeast-1:000000000000:Mailer";
     const crash = (message_id: string, error: string) =>
       buildRetry("O-1", { message_id, error, reason: "handler_failed" }, { reader: { queueArn } });

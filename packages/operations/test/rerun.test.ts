@@ -285,7 +285,7 @@ test("a receipt stays if the handler is gone", async () => {
   expect(await mail.run("A")).toBe("skipped");
 });
 
-test("a receipt that version 0.6 writes after a rollback has no valid mark", async () => {
+test("a receipt of an attempt that has not noted its steps has no valid mark", async () => {
   const mail = await deploy();
   await record("reopened", "failed", "forgotten");
   await mail.run("reopened");

@@ -229,7 +229,7 @@ test("a missing row is no rollback once the app may have deleted it", async () =
   );
 });
 
-test("a stamp of version 0.4 names no table, and its missing row is a rollback", async () => {
+test("if a stamp names no table, its missing row is a rollback", async () => {
   const queue = createQueue(world);
   await commit(queue, invoice());
   await rollBack(queue, invoice());

@@ -192,7 +192,7 @@ test.each(["refused", "requests"])(
   },
 );
 
-test("a route with version 0.4 is reported without its name, for as long as the alarm", async () => {
+test("a route that writes only the alarm's metric is reported without its name, for as long as the alarm", async () => {
   const world = start();
   world.request("wrong_signature", { count: 2, nameLate: Infinity });
   expect(await world.minutes(55)).toEqual(["problem webhook#refused"]);

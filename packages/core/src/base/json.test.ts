@@ -39,7 +39,7 @@ test.each([1 + 2 ** -17, 2 ** -25, -(2 ** 49 + 0.25)])(
   },
 );
 
-test("writes a decimal as version 0.7 can read it", () => {
+test("writes a decimal with 17 digits if its short spelling looks too long", () => {
   expect(stringifyJson(1 + 2 ** -17)).toBe("1.0000076293945313");
 });
 

@@ -105,9 +105,9 @@ const toIgnoredByApp = (why: string, eventType: unknown): EventContent =>
     : { kind: "ignored", why };
 
 /**
- * Todoke decodes some payloads, such as a CloudEvent's `data_base64`. Version 0.1 did not, so an
- * app's schema may expect the text and decode it itself. The undecoded form is therefore tried
- * first.
+ * Todoke decodes some payloads, such as a CloudEvent's `data_base64`. But an app's schema may
+ * expect the text and decode it itself, and its stored ids and fingerprints are then of that form.
+ * The undecoded form is therefore tried first.
  *
  * @returns that form, if the schema accepts it and `eventId()` finds an id in it
  */

@@ -302,7 +302,7 @@ test.each([
   expect((await checkTopicLimit(received, sizeLimit))[0]?.content.kind).toBe(kind);
 });
 
-test("a copy is a duplicate although version 0.7 has read its decimals as strings", () => {
+test("a copy is a duplicate although its decimals were recorded as strings", () => {
   const text = '{"type":"t","data":{"size":2.0853042602539062,"tiny":2.9802322387695312e-08}}';
   const stored = {
     fingerprint: "25cf0c407b11e7a1e3a196864d5835cb7a157cfed560e7a4895a2a7a67e55d72",

@@ -143,7 +143,7 @@ export interface DeadLetterRow {
 
   readonly history: readonly HistoryEntry[];
   readonly job?: JobResult | undefined;
-  /** Its latest changes of status or group, the oldest first. Rows of older versions have none. */
+  /** Its latest changes of status or group, the oldest first. Stored rows can lack this column. */
   readonly former?: readonly FormerListing[] | undefined;
 }
 

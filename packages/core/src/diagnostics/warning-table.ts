@@ -178,7 +178,7 @@ const subscribers = {
   /** Logged when the function starts. See [Add a type](changing-events.md#add-a-type). */
   handler_not_in_types: () =>
     "This type has a handler, but it is not in the subscriber's types, so SNS does not deliver it. Add it to types in subscribe()",
-  /** Only 0.6 and later store the names. See [`createSubscriber`](configuration.md#createsubscriber). */
+  /** See [`createSubscriber`](configuration.md#createsubscriber). */
   subscriber_renamed: ({ before, after }: Parts<"before" | "after">) =>
     `The subscriber's name has changed from ${before} to ${after}, so it handles a copy of an earlier event again. Its receipts are under the old name. Change the name back`,
   /** With an undelivered queue, it is moved there. See [Remove a handler](changing-events.md#remove-a-handler). */

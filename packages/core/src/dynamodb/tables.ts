@@ -109,7 +109,7 @@ export const ownTables = {
   },
 } as const satisfies Tables;
 
-/** A subscriber's claims and receipts. Only those that version 0.1 wrote have a `ttl`. */
+/** A subscriber's claims and receipts. Stored ones can have a `ttl`, which is removed. */
 export const subscriberInbox = {
   fields: { event_id: "string" },
   primaryIndex: { hashKey: "event_id" },

@@ -59,8 +59,8 @@ export function restartStopped(
 }
 
 /**
- * Removes the content from a row. The row stays, because some rows have no receipt: those that
- * version 0.1 wrote, until they get one, and those whose transaction had no room for one.
+ * Removes the content from a row. The row stays, because some rows have no receipt: those that the
+ * sweeper has yet to give one, and those whose transaction had no room for one.
  *
  * A pending row becomes an event without a notification, which no version publishes. It gets no
  * TTL, because its receipt would then say that it was sent.

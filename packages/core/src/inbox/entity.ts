@@ -139,7 +139,7 @@ export const SubscriberItems = new Entity({
     done_at: { type: "number" },
     remembered: { type: "string" },
     refusals: { type: "string" },
-    /** Only claims and receipts that version 0.1 wrote have it. */
+    /** Stored claims and receipts can have it. Nothing sets it, and the sweeper removes it. */
     ttl: { type: "number" },
   },
   indexes: { byId },

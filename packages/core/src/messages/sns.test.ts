@@ -107,7 +107,7 @@ test.each<[string, App]>([
   expect(retry).toEqual(first);
 });
 
-test("the dead letter and the wait of an element have the ids that version 0.5 gives them", () => {
+test("the dead letter and the wait of an element keep their stored ids", () => {
   const hash = sha256Hex('{"Type":"Notification","TopicArn":"arn:shop","Message":"[{}]"}');
   // The elements differ only in SNS's fields.
   const elements = receive({}, [envelope([{}, 1]), envelope([{}, 2], { MessageId: "m-2" })]).slice(

@@ -5,7 +5,7 @@ import { isJsonObject, type Json, parseForCopy, stringifyJson } from "../base/js
 export interface Stamp {
   /** The key of that row. */
   readonly key: string;
-  /** Stamps that version 0.4 wrote have no origin. */
+  /** A queued or stored stamp can lack the origin. */
   readonly origin?: StampOrigin | undefined;
 }
 

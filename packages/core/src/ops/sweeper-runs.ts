@@ -34,8 +34,8 @@ export const SweepRunEntity = new Entity({
     claimed: { type: "number", required: true },
     sent: { type: "number", required: true },
     /**
-     * The event ids of the first few rows in `sent`. Missing if the run sent none, and in the runs
-     * of older versions.
+     * The event ids of the first few rows in `sent`. Missing if the run sent none. Other stored
+     * runs can lack it too.
      */
     sent_ids: { type: "list", items: { type: "string" } },
     /** Attempts that failed. These rows are retried. */

@@ -83,9 +83,9 @@ export async function findLastErrors(
 ): Promise<(LastError | undefined)[]> {
   const items = await findOpsItems(rows.map(toOpsKey), table);
   return rows.map((row) => {
- const stored = pickOpsRow(row, items);
- return stored && withErrorFacts({ ...stored, reason: "handler_failed" }, stored.error);
- });
+    const stored = pickOpsRow(row, items);
+    return stored && withErrorFacts({ ...stored, reason: "handler_failed" }, stored.error);
+  });
 }
 
 /**

@@ -110,9 +110,9 @@ export async function findWholeRetryRows(
   const keys = rowsToRead.map(({ reader, id }) => toOpsKey(toRetryRow(reader, id)));
   const items = await findOpsItems(keys, table);
   return (reader, id) => {
- const row = pickOpsRow(toRetryRow(reader, id), items);
- return row && withFacts(row);
- };
+    const row = pickOpsRow(toRetryRow(reader, id), items);
+    return row && withFacts(row);
+  };
 }
 
 /** One reader's rows among the items of `findRetryItemsOfEvent`. */
@@ -121,7 +121,9 @@ export const pickRetryRows = (
   items: readonly Item[],
 ): Stored<RetryColumns>[] =>
   listRetryKinds(reader).flatMap((kind) =>
-    items.filter((item) => item.kind?.S === kind.kind).map((item) => withFacts(parseOpsItem(kind, item))),
+    items
+      .filter((item) => item.kind?.S === kind.kind)
+      .map((item) => withFacts(parseOpsItem(kind, item))),
   );
 
 /**

@@ -114,6 +114,6 @@ function toUpdate(
     expires_at: isoTime(nextAt + graceSeconds * 1_000),
     ...wait?.columns,
   };
-  // Empty facts are stored too. Without the column, the row would be read as one of an older version.
+  // Empty facts are stored too. Without the column, they would be searched for in the error's text.
   return { row, columns, facts: event.facts ?? {} };
 }

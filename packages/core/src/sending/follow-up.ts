@@ -16,7 +16,7 @@ export interface FollowUp {
    * its event id.
    */
   readonly message_id: string;
-  /** Only if it went to another component than the subscriber's. Versions up to 0.6 store none. */
+  /** Only if it went to another component than the subscriber's. Stored follow-ups can lack it. */
   readonly component?: string;
 }
 

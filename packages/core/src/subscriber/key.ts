@@ -30,6 +30,6 @@ export function parseSubscriberEventId({ event_id, event_type }: Item): string {
   return event_type && id.endsWith(suffix) ? id.slice(0, -suffix.length) : id;
 }
 
-/** Versions 0.1 and 0.2 stored no type. Their items stand for every event with that id. */
+/** A stored item can lack the type. It then stands for every event with that id. */
 export const isOfType = ({ event_type }: Item, eventType: string): boolean =>
   (event_type?.S ?? eventType) === eventType;

@@ -2,13 +2,12 @@
 // may run it again only if it has called neither. The notification's item has two columns for that.
 //
 // `used_step` names the step that was called, or is `none`, which allows another run. `none` is
-// written only with the receipt, and not while the item is a claim. Suppose that a claim had
-// `none`, and an attempt of version 0.6 then called `once`. That version would leave the column as
-// it is, and the receipt would wrongly allow another run.
+// written only with the receipt, and not while the item is a claim. So a stored receipt with `none`
+// is never from an attempt that has called `once` without writing the column.
 //
 // `plain_attempts` counts the attempts that are known to have called neither. An attempt that
-// crashes or has older code only adds to `attempts`. The two then differ, and the answer is
-// unknown.
+// crashes, or that was stored without these columns, only adds to `attempts`. The two then differ,
+// and the answer is unknown.
 import type { Item } from "../dynamodb/attribute-value.ts";
 
 export const usedSteps = ["none", "once", "remember", "unknown"] as const;

@@ -19,7 +19,7 @@ test("a percentile is within 2 % plus 4 ms, from a millisecond to weeks", () => 
   }
 });
 
-test("the coarse buckets of version 0.1 are read together with the fine ones", () => {
+test("stored coarse buckets are read together with the fine ones", () => {
   // Nine events took 100 to 250 ms.
   const columns = columnsOf([60_000]).set("l1", 9).set("recorded", 10);
   const histogram = histogramOf("recorded", columns);

@@ -18,8 +18,8 @@ import { updateReport } from "./reporting.ts";
  * No event shows that the app's code is fixed. So a problem ends when an operator marks it as
  * fixed, or else this long before the row's `ttl`.
  *
- * The end is computed from the `ttl`, because an earlier version wrote a shorter one. A problem of
- * that version keeps its end, and does not become open again.
+ * The end is computed from the `ttl`, because a stored row can have a shorter one. Its problem
+ * keeps its end, and does not become open again.
  */
 const EXPIRY_MARGIN_SECONDS = daysToSeconds(1);
 /** A warning after a longer gap gets a new alert, and fires the alarm again. */

@@ -38,8 +38,8 @@ export const isOneSubscriber = (report: ProgressColumns): boolean =>
   report.created ? report.created.length === 1 : parseStoredNames(report).length <= 1;
 
 /**
- * False if a version up to 0.4 has finished a message since a name was last stored, or if no name
- * is stored. See `names_as_of`.
+ * False if the row has a finished message that is later than its last stored name, or if no name is
+ * stored. See `names_as_of`.
  */
 export const hasAllNames = ({ names_as_of, finished_at = 0 }: ProgressColumns): boolean =>
   names_as_of === finished_at;

@@ -1,6 +1,6 @@
 /**
- * Counter rows that version 0.1 wrote have a coarse histogram of latencies, measured from
- * `recorded`. These are the lower bounds of its columns `l0` to `l11`, in milliseconds.
+ * Counter rows of format 1 have a coarse histogram of latencies, measured from `recorded`. These
+ * are the lower bounds of its columns `l0` to `l11`, in milliseconds.
  */
 const COARSE_BOUNDS = [
   0, 100, 250, 500, 1_000, 2_500, 5_000, 10_000, 30_000, 60_000, 300_000, 1_800_000,

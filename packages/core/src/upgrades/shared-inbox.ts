@@ -1,5 +1,5 @@
-// In a local state folder of an earlier version, all components share one inbox. This copies its
-// receipts to the inboxes of the other components.
+// In a local state folder up to format 5, all components share one inbox. This copies its receipts
+// to the inboxes of the other components.
 
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { sleep } from "../base/time.ts";

@@ -1,5 +1,6 @@
-// Version 0.6 stores a refusal of `once` without its reason and its row, so these must be found by its
-// wording. The patterns here are for the words of that version. Do not adapt them when a message changes.
+// Format 6 stores a refusal of `once` without its reason and its row, so these must be found by its
+// wording. The patterns here are for the words of that format. Do not adapt them when a message
+// changes.
 import type { Write } from "../definition/write.ts";
 
 const MISSING_ROW = /^The row of (\S+) that this event would (?:change|check) does not exist$/;

@@ -3,10 +3,10 @@ import type { Warning } from "../diagnostics/warnings.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 
 /**
- * Recognizes a duplicate that has no receipt. Version 0.1 wrote no receipts, so an event whose
- * inbox row expired under that version looks new when it arrives again. If one of its Puts then
- * fails on a stored row that has the event's id, it was applied before. One such row is proof
- * enough: all its rows were written together, and later events may have replaced the others.
+ * Recognizes a duplicate that has no receipt. Format 1 has no receipts, so an event whose inbox row
+ * expired before the migration looks new when it arrives again. If one of its Puts then fails on a
+ * stored row that has the event's id, it was applied before. One such row is proof enough: all its
+ * rows were written together, and later events may have replaced the others.
  *
  * @param failed the event's writes whose condition failed, each with the row that is stored
  * @returns undefined if no row has the id. Otherwise the event counts as applied, and the result is

@@ -499,7 +499,7 @@ describe("no wait ends sooner because of quick retries", () => {
     expect((await follow(startConsumer(), plan)).seconds.at(-1)).toBe(1_467);
   });
 
-  test("a wait that version 0.3 has counted goes on", async () => {
+  test("a wait that was counted in a row of its own goes on", async () => {
     await world.rows.put("Ops", {
       kind: "not_yet",
       id: "m-a",

@@ -58,7 +58,7 @@ test("each invalid event of a message has its own dead letter, also after a redr
   expect(await rows()).toHaveLength(4);
 });
 
-test("an element's dead letter keeps SNS's fields, under the id that version 0.5 gives it", async () => {
+test("an element's dead letter keeps SNS's fields, and its stored id", async () => {
   const fields = { Type: "Notification", TopicArn: "arn:shop" };
   const envelope = { ...fields, MessageId: "s-1", Subject: "Sold", Timestamp: at };
   const body = { ...envelope, Message: JSON.stringify([{ type: "a" }, buildOrder("beside")]) };

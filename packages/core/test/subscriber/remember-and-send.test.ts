@@ -201,7 +201,7 @@ test("a call that is not stopped at the timeout overlaps with the call of a retr
   expect(await overdue).toEqual(failed(/took over/));
 });
 
-test("a claim of version 0.2 removes the stored result, so the call is made again", async () => {
+test("a claim that replaces the item removes the stored result, so the call is made again", async () => {
   await deliver(({ remember }) => remember(buy).then(() => Promise.reject(new Error("later"))));
   // That version claims with a put.
   await world.direct.send(

@@ -214,7 +214,11 @@ test("a subscriber's receipts of format 1 lose their TTL", async () => {
       return { kind: "change", body, mapAnswer: (answer) => answer };
     }),
   );
-  world.faults.add({ match: ({ operation, body }) => operation === "UpdateItem" && body.includes("mail/"), times: 1, fault: { kind: "throttle" } });
+  world.faults.add({
+    match: ({ operation, body }) => operation === "UpdateItem" && body.includes("mail/"),
+    times: 1,
+    fault: { kind: "throttle" },
+  });
   expect(await migrate()).toEqual({ written: 0, error: expect.stringContaining("Throughput") });
   expect(await migrate()).toEqual({ written: 2 });
   expect(await world.rows.all(TableName)).toEqual(expect.arrayContaining(receipts));

@@ -46,8 +46,8 @@ export const CRASHING = "crashing";
 const SEND_MILLISECONDS = 8_000;
 
 /**
- * Makes a process store what version 0.1 stored: no receipt, no digest, and a TTL in subscribers'
- * inboxes.
+ * Makes a process store the rows that the migration of receipts is for: no receipt, no digest, and
+ * a TTL in subscribers' inboxes.
  */
 const VERSION_0_1: Decorators = {
   ...withSubscriberTtl,

@@ -51,7 +51,7 @@ import {
 
 /**
  * Which events a scenario has. Tickets and sales compete for one row, and `upgrade` also runs
- * version 0.1.
+ * processes that write no receipts.
  */
 type Theme = "upgrade" | "simple" | "mixed" | "tickets" | "sales";
 
@@ -60,8 +60,8 @@ export function createRandomScenario(seed: number): Scenario {
   const random = createSeededRandom(hashToSeed(String(seed)));
   const fifo = random() < 0.35;
   const hasLargeIds = random() < 0.1;
-  // Version 0.1 has no `load`, `notifyAfter`, `remember` or `mergeable`, so an upgrade has only
-  // simple events.
+  // A process without receipts has no `load`, `notifyAfter`, `remember` or `mergeable`, so an
+  // upgrade has only simple events.
   const theme = pick<Theme>(
     random,
     "upgrade",
@@ -138,7 +138,8 @@ function createRandomTurns(
 ): readonly Turn[] {
   const pickUpTo = (most: number) => Math.floor(random() * (most + 1));
   const skew = random() < 0.7 ? 0 : 5_000;
-  // Version 0.1 does not read receipts, so it runs only before the first inbox row expires.
+  // A process without receipts does not read them either, so it runs only before the first inbox
+  // row expires.
   let isUpgrading = theme === "upgrade";
   const pickOptions = (): ProcessOptions => ({
     skewMilliseconds: pick(random, 0, skew, -skew),

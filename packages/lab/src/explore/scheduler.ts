@@ -131,7 +131,13 @@ export class Scheduler {
 /** Business rows that many events change. As in `targetsOf`, each is a table's name and a key. */
 const SHARED = new Set(["Things counter", "Things named"]);
 
-const READS = [GetItemCommand, BatchGetItemCommand, QueryCommand, ScanCommand, DescribeTableCommand];
+const READS = [
+  GetItemCommand,
+  BatchGetItemCommand,
+  QueryCommand,
+  ScanCommand,
+  DescribeTableCommand,
+];
 
 const isWrite = ({ service, command }: Call): boolean =>
   service !== "acknowledge" && !READS.some((Read) => command instanceof Read);

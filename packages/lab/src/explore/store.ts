@@ -171,7 +171,8 @@ export class Store {
       return Item === undefined ? {} : { Item };
     }
     // No table is restored here, so one time serves all.
-    if (command instanceof DescribeTableCommand) return { Table: { CreationDateTime: new Date(0) } };
+    if (command instanceof DescribeTableCommand)
+      return { Table: { CreationDateTime: new Date(0) } };
     if (command instanceof BatchGetItemCommand) return this.#batchGet(command.input, circumstances);
     if (command instanceof BatchWriteItemCommand)
       return this.#batchWrite(command.input, circumstances);

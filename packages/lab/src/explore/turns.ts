@@ -123,8 +123,8 @@ export const endOutages: Turn = (world) => {
 };
 
 /**
- * Days pass, and TTL deletes the expired rows. The migration, which writes the receipts that
- * version 0.1 lacks, does not run, as before an upgrade.
+ * Days pass, and TTL deletes the expired rows. The migration, which writes the receipts that old
+ * rows lack, does not run, as before an upgrade.
  */
 export const expire =
   (days: number): Turn =>

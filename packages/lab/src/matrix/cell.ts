@@ -92,8 +92,8 @@ async function prepare(run: CellRun): Promise<void> {
   if (task === "resolve" || step === "delete") await run.startJob("redrive");
   if (task === "migration") {
     await run.deleteFromInbox(run.ids.map(receiptKey), {
-      en: "no receipts, as in version 0.1",
-      ja: "レシートなし（バージョン 0.1 と同じ状態）",
+      en: "rows without receipts",
+      ja: "レシートのない行",
     });
   }
   // The migration's passes are an hour apart, and 15 minutes are longer than a sweep's lease and grace

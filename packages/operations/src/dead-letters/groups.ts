@@ -53,9 +53,7 @@ export async function readGroups(
   const now = context.clock();
   const stored = await readCounters(kind, context);
   const byGroup = Map.groupBy(stored, ({ group }) => group);
-  const facts = new Map(
-    stored.map((counter) => [counter.group, counter.error_facts]),
-  );
+  const facts = new Map(stored.map((counter) => [counter.group, counter.error_facts]));
   const factsOf = ({ id }: Pick<c.DeadLetterGroup, "id">) => facts.get(id) ?? {};
   const groups = Array.from(byGroup, ([id, counters]): c.DeadLetterGroup => {
     const { reason, error, event_type, subscriber, first } = findEarliest(counters);

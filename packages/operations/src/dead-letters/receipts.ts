@@ -62,7 +62,7 @@ export async function pickHandled(
 function provesHandled({ done_at, event_type }: Item, row: DeadLetterRow): boolean {
   if (Number(done_at?.N) >= Date.parse(row.failed_at)) return true;
   // With these two reasons, this copy has never reached the function, so an earlier receipt is
-  // enough. The exception is a receipt of version 0.1 or 0.2: it has no type, and may be for
-  // another component's event with this id.
+  // enough. The exception is a stored receipt that has no type: it may be for another component's
+  // event with this id.
   return ["delivery_failed", "missed"].includes(row.reason) && event_type !== undefined;
 }

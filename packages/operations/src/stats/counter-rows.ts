@@ -35,8 +35,8 @@ export interface CounterRow {
    */
   readonly samples: readonly IgnoredCount[];
   /**
-   * Ignored messages that state no type. In rows that versions up to 0.4 wrote, all ignored
-   * messages.
+   * Ignored messages that state no type. In a stored row that does not count them by type, all
+   * ignored messages.
    */
   readonly ignoredWithoutType: number;
 }
@@ -60,8 +60,8 @@ export function toCounterRow(step: Step, item: Item): CounterRow {
   const getNumber = (column: string) => Number(item[column]?.N ?? 0);
   const types = new Map<string, TypeCounts>();
   for (const column of Object.keys(item)) addTypeColumn(types, column, getNumber(column));
-  // The part of each total that was not counted by type counts as untyped. Rows that versions up to
-  // 0.3 wrote have no counts by type, and a row's id does not say which types its totals belong to.
+  // The part of each total that was not counted by type counts as untyped. Stored rows can lack the
+  // counts by type, and a row's id does not say which types its totals belong to.
   addToType(types, NO_TYPE, {
     recorded: Math.max(0, getNumber("recorded") - getNumber(TYPED.recorded)),
     duplicates: Math.max(0, getNumber("duplicates") - getNumber(TYPED.duplicates)),
@@ -70,7 +70,7 @@ export function toCounterRow(step: Step, item: Item): CounterRow {
     .filter(([event_type, { recordedAt }]) => event_type !== NO_TYPE && recordedAt > 0)
     .map(([event_type, { recordedAt }]) => ({ event_type, at: recordedAt, is_rough: false }));
   // If the id names a type, a notification of that type was sent in the period. That gives a rough
-  // time, also for versions up to 0.3, which saved no times.
+  // time, also for stored rows that have no times.
   const sentType = toTypeLabel(id.slice(idLength + 1));
   if (sentType !== "") lasts.push({ event_type: sentType, at: start, is_rough: true });
   // Only the row of a minute stores the times of ignored events.

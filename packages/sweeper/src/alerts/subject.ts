@@ -1,6 +1,6 @@
 // The subject is the key under which an open alert is stored: `ABOUT[ OWNER][#NAME][ VALUE]`, built
 // from the cause's row in `causeTable`. Examples are `consumer#load order.placed` and
-// `subscriber Mail#behind`. Subjects that version 0.3 stored have only the part before the `#`.
+// `subscriber Mail#behind`. A stored subject can have only the part before the `#`.
 //
 // The row's `alert` gives `ABOUT` and `NAME`, and its `per` lists the fields of the cause that give
 // `VALUE`. `OWNER` is a subscriber's name, or the id of a group of dead letters.
@@ -69,7 +69,7 @@ export function parseAlertSubject(subject: string): Subject {
     owner,
     // `VALUE` is an event type if `per` lists exactly that field.
     eventType: (per.join() === "event_types" && value) || undefined,
-    // A subject without a `#`, such as one that version 0.3 stored, also counts as unexplained.
+    // A stored subject without a `#` also counts as unexplained.
     isUnexplained: isUnexplained || subject === withoutDetails,
   };
 }

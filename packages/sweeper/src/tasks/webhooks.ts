@@ -172,8 +172,8 @@ function withRequests(before: Refusals, requests: readonly RequestPoint[]): Refu
 }
 
 /**
- * Adds the refusals that have no webhook's name. A route that runs version 0.4 writes only the
- * alarm's metric, and the query for names can also fail.
+ * Adds the refusals that have no webhook's name. CloudWatch can have only the alarm's metric for a
+ * minute, and the query for names can also fail.
  */
 function withUnnamed(before: Refusals, totals: readonly Point[], now: number): Refusals {
   const named = before.flatMap(({ webhook, minutes }) => (webhook === undefined ? [] : minutes));

@@ -148,11 +148,13 @@ async function* scanRecordedEvents(search: Search): AsyncGenerator<readonly Reco
       .filter((item) => isReceiptKey(item.event_id?.S ?? "") && !item.superseded?.BOOL)
       .map(readReceipt);
     const proofs = [...receipts, ...(await findRowsWithoutReceipt(items, search))];
-    const events = proofs.flatMap(({ event_id, event_type, recorded_at, digest }): Recorded | [] => {
-      // A stored receipt can lack the digest. Its event is older than any write to Postgres.
-      if (digest === undefined && search.subscriber === undefined) return [];
-      return event_type && recorded_at ? { event_id, event_type, recorded_at } : [];
-    });
+    const events = proofs.flatMap(
+      ({ event_id, event_type, recorded_at, digest }): Recorded | [] => {
+        // A stored receipt can lack the digest. Its event is older than any write to Postgres.
+        if (digest === undefined && search.subscriber === undefined) return [];
+        return event_type && recorded_at ? { event_id, event_type, recorded_at } : [];
+      },
+    );
     yield await keepHandledEvents(events, search);
   }
 }

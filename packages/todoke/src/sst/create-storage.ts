@@ -58,10 +58,9 @@ function setTransform<Args extends { transform?: object }, Inner extends object>
   const appTransform = createPartTransform(name, transform, defaults);
   const warnAndKeepResource: Transform<Inner> = (_, opts) => {
     warn(appTransform.warning());
-    // A `$transform` may copy the properties of the app's transform, instead of calling it. Under
-    // Todoke 0.6 the copied arguments did not reach the resource, so a stage that it has deployed
-    // lacks them. Now they do, and some would replace the resource. Pulumi is told to ignore those,
-    // so that the stage keeps it.
+    // A `$transform` may copy the properties of the app's transform, instead of calling it. A
+    // deployed resource can lack the copied arguments, and some of them would replace it. Pulumi is
+    // told to ignore those, so that the stage keeps it.
     const ignored = appTransform.copied().filter((argument) => REPLACING_ARGS.test(argument));
     if (ignored.length > 0) opts.ignoreChanges = [...(opts.ignoreChanges ?? []), ...ignored];
   };

@@ -42,8 +42,7 @@ const buildWarningTexts = ({
 function translate({ reason = "", warning = "", warning_parts: parts }: Cause): string {
   const text = new Map(Object.entries(buildWarningTexts(parts ?? {}))).get(reason);
   if (text === undefined) return warning;
-  // Rows that version 0.6 wrote have no parts: the names and the place are only in the English
-  // text.
+  // Stored rows can lack the parts. The names and the place are then only in the English text.
   const details = parts ? parts.at : warning;
   return details ? `${text}（${details}）` : text;
 }

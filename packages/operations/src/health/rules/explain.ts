@@ -69,7 +69,8 @@ function canExplainAge(failures: readonly FailedRetry[], queue: JudgedQueue): bo
   const oldest = Date.parse(progress.oldest_at ?? "");
   const isOldest = ({ failing_since }: FailedRetry) =>
     Date.parse(failing_since) - oldest <= AGE_MILLISECONDS;
-  // In a row that version 0.6 wrote, only the time until the next attempt shows such a pause.
+  // A stored row can lack `paused_until`. Only the time until the next attempt then shows such a
+  // pause.
   const hasLongPause = ({ last_at, next_at }: FailedRetry) =>
     Date.parse(next_at) - Date.parse(last_at) > retrySeconds * 1_000;
   const candidates = isFifo

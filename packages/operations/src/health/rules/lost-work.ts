@@ -41,9 +41,8 @@ const toCause = (row: LostWork): c.Cause => ({
 });
 
 /**
- * Version 0.6 writes neither `count` nor `first_sent_at`. If it has begun the row, `first_sent_at`
- * is missing or later than `first_at`. The first warnings are then not counted, so the count is
- * unknown.
+ * A stored row can have begun without `count` and `first_sent_at`. Then `first_sent_at` is missing
+ * or later than `first_at`. The first warnings are then not counted, so the count is unknown.
  */
 const countWarnings = ({ first_sent_at, first_at, count }: LostWork): number | undefined =>
   first_sent_at && first_sent_at <= first_at ? count : undefined;
