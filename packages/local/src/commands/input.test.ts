@@ -57,9 +57,13 @@ test.each([
   ["utf-16be", utf16(`${b}\n{"name":"Ito"}`).swap16(), 1, "Ito"],
 ])("does not guess %s, and takes it from --encoding", (encoding, bytes, line, name) => {
   expect(() => read(bytes)).toThrow(
-    `in.json:${line}: not valid UTF-8 text. Save it as UTF-8, or name its encoding: --encoding`,
+    new RegExp(`in.json:${line}: not valid UTF-8 text.* name its encoding: --encoding`),
   );
   expect(read(bytes, encoding)).toEqual([b, `{"name":"${name}"}`]);
+});
+
+test("names a NUL character as the cause", () => {
+  expect(() => read(`${b}\n{"a":"\0"}`)).toThrow(":2: not valid UTF-8 text, because it has a NUL");
 });
 
 test("a byte order mark wins over --encoding", () => {
@@ -71,7 +75,7 @@ test("refuses an unknown encoding", () => {
 });
 
 test.each(["utf-8", "windows-1252"])("refuses an archive as %s", (encoding) => {
-  expect(() => read(gzipSync(b), encoding)).toThrow(/in\.json:1: not valid .* text\..* unpack it/);
+  expect(() => read(gzipSync(b), encoding)).toThrow(/in\.json:1: not valid .* text.* unpack it/);
 });
 
 test.each([

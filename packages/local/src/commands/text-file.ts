@@ -31,9 +31,10 @@ export function decodeFile(
   // then have NULs, which no text has.
   if (text !== undefined && !text.includes("\0")) return text;
   const lossy = new TextDecoder(encoding).decode(bytes);
-  const line = findLineNumber(lossy, lossy.search(/[\0\u{fffd}]/u));
+  const offset = lossy.search(/[\0\u{fffd}]/u);
+  const cause = lossy[offset] === "\0" ? ", because it has a NUL character" : "";
   throw new UsageError(
-    `${file}:${line}: not valid ${encoding.toUpperCase()} text. ${remedy} If it is a workbook or an archive, first export or unpack it.`,
+    `${file}:${findLineNumber(lossy, offset)}: not valid ${encoding.toUpperCase()} text${cause}. ${remedy} If it is a workbook or an archive, first export or unpack it.`,
   );
 }
 

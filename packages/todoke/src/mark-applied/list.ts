@@ -3,6 +3,7 @@
 // refused, and never repaired.
 import { findEventIdFault } from "@todoke/core/definition/event-id";
 import { UsageError } from "@todoke/local/base/usage-error";
+import { findLineNumber } from "@todoke/local/commands/text-file";
 import { type Cell, Doubt, LineFault, quoteForMessage } from "./cell.ts";
 import { parseJsonCells } from "./json.ts";
 import { parseTableCells } from "./table.ts";
@@ -65,8 +66,16 @@ function describeExactCaution(text: string, options: ListOptions): string {
 function parseCells(rawText: string, { column, exact }: ListOptions): Cell[] {
   // Files that were joined have a byte order mark each.
   const text = rawText.replace(/\r\n?/g, "\n").replace(/^\u{feff}/gmu, "");
-  // A leading brace alone does not mean JSON: Windows writes a GUID in braces.
-  if (/^\s*(\[|\{\s*["}])/.test(text)) return parseJsonCells(text, column);
+  if (text.trimStart().startsWith("```")) {
+    const line = findLineNumber(text, text.indexOf("```"));
+    throw new LineFault(
+      line,
+      "this line begins a code block of Markdown. Remove both lines with ```",
+    );
+  }
+  // A leading brace alone does not mean JSON: Windows writes a GUID in braces. JSON below a comment
+  // counts, so that the error names the comment.
+  if (/^\s*(\/\/.*\n\s*)*(\[|\{\s*["}])/.test(text)) return parseJsonCells(text, column);
   return parseTableCells(text, column, exact ?? false);
 }
 
@@ -84,6 +93,7 @@ const DOUBTS: readonly (readonly [RegExp, string])[] = [
     `is a spreadsheet's formula, mark or error. ${EXPORT_AGAIN}`,
   ],
   [/^(null|none|nan|n\/a|\\N|-)$/i, "stands for a missing value. Fix or remove the line"],
+  [/^((sub)?totals?|sum|合計|小計|総計|計):?$/i, "labels a row of totals. Remove the line"],
   [/(…|\.\.\.)$/, "was shortened for display. Export the whole ids"],
   [/^[“”‘’"]|\\/, "has a quote or an escape. Remove it"],
   [/[\p{Cf}\u{fffd}]/u, "has an invisible or damaged character. Remove it"],
