@@ -15,9 +15,9 @@ import {
   hasQueued,
   type JobRow,
   mergeOutcomes,
-  type StoredResult,
   readJobOutcomes,
   readJobResults,
+  type StoredResult,
   toJobRow,
 } from "./rows.ts";
 
