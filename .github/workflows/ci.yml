@@ -12,7 +12,7 @@ jobs:
   check:
     runs-on: ubuntu-latest
     timeout-minutes: 15
-    container: node:24-bookworm
+    container: node:26-bookworm
     steps:
       - uses: actions/checkout@v5
       - run: npm run check
@@ -27,7 +27,7 @@ jobs:
     timeout-minutes: 60
     # .ci/run installs Debian's packages as root. --init reaps the processes that tests kill.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init
     steps:
       - uses: actions/checkout@v5

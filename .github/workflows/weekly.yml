@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 45
     # .ci/install installs Debian's packages as root. --init reaps the processes that tests kill.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --init
     steps:
       - uses: actions/checkout@v5
@@ -38,7 +38,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: npm test
       # A first run must leave the clone as it was.
       - run: git status --short && test -z "$(git status --short)"

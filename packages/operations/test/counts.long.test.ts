@@ -10,7 +10,7 @@ import { startApiWorld } from "@todoke/testing/api-world";
 import { buildRowWithoutNotification, buildSentRow, putRows } from "@todoke/testing/fill";
 import { countRowsRead } from "@todoke/testing/rows-read";
 import { useWorld } from "@todoke/testing/use-world";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeEach, expect, test } from "vitest";
 
 // The counts of the inbox, and the lists that they lead to.

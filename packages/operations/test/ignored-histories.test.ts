@@ -20,7 +20,7 @@ import { readIgnored } from "@todoke/operations/ignored/read";
 import { trackIgnored } from "@todoke/operations/ignored/rule";
 import { trackIgnoredTypes } from "@todoke/operations/ignored/track";
 import { toCounterPeriod } from "@todoke/operations/stats/counter-rows";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 const MINUTE = 60_000;

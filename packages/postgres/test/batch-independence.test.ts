@@ -5,7 +5,7 @@ import { ownTables } from "@todoke/core/dynamodb/tables";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { createTables } from "@todoke/local/engines/tables";
 import { createQueueRecord } from "@todoke/testing/queue-record";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import pg from "pg";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
@@ -225,7 +225,7 @@ test.each(
       seed: queue.length,
       examples,
       numRuns: 12 + examples.length,
-      unbiased: true,
+      plugins: [fc.unbiased()],
       endOnFailure: true,
     });
     // The sequences are not trivial.

@@ -6,7 +6,7 @@ import { buildCards, type Card } from "@todoke/i18n/format/cards";
 import { Cause, Overview } from "@todoke/operations/contract/status";
 import { createAlertFormat } from "@todoke/sweeper/alerts/message";
 import { buildAlertSubject } from "@todoke/sweeper/alerts/subject";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import * as z from "zod";
 
@@ -50,8 +50,8 @@ function describe(cause: Cause, overview: Overview): Card[] {
   }
 }
 
-function drawTitles(): Set<string> {
-  const cards = fc.sample(draw(Overview), { seed: 1, numRuns: 300 }).flatMap((drawn) => {
+async function drawTitles(): Promise<Set<string>> {
+  const cards = (await fc.sample(draw(Overview), { seed: 1, numRuns: 300 })).flatMap((drawn) => {
     const overview = Overview.parse(drawn);
     const causes = Cause.shape.code.options.flatMap((code) =>
       overview.causes.map((cause) => ({ ...cause, code })),
@@ -82,7 +82,7 @@ const placeholders: Readonly<Record<string, string>> = {
   REASON: ".+",
 };
 
-test("the runbook has the title of each alert, and no other", () => {
+test("the runbook has the title of each alert, and no other", async () => {
   const runbook = readFileSync(join(root, "docs/operations.md"), "utf8");
   const section = runbook.split(/^#+ /m).find((one) => one.startsWith("Alerts\n")) ?? "";
   const listed = [...section.matchAll(/^\| `(.*?)` \|/gm)].flatMap(([, cell = ""]) =>
@@ -90,7 +90,7 @@ test("the runbook has the title of each alert, and no other", () => {
   );
   const fits = (row: string, title: string) =>
     RegExp(`^${row.replace(/\b[A-Z]+\b/g, (word) => placeholders[word] ?? word)}$`).test(title);
-  const titles = [...drawTitles()];
+  const titles = [...(await drawTitles())];
   expect({
     missing: titles.filter((title) => !listed.some((row) => fits(row, title))),
     neverDrawn: listed.filter((row) => !titles.some((title) => fits(row, title))),

@@ -16,7 +16,7 @@ import {
   buildWaitRow,
   createAlerts,
 } from "@todoke/testing/facts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 
 const MINUTE = 60_000;
@@ -235,7 +235,7 @@ test("each refusal is counted once, however late it comes and whichever runs fai
 // A scanner leaves no metric. todoke/test/entrance.test.ts has a day with real ones.
 test("each minute of a day with ignored types and short waits has no alert, and one cheap call", async () => {
   const world = start();
-  const waits = fc.sample(fc.record({ from: fc.nat(24 * HOUR), minutes: fc.nat(25) }), {
+  const waits = await fc.sample(fc.record({ from: fc.nat(24 * HOUR), minutes: fc.nat(25) }), {
     seed: 1,
     numRuns: 900,
   });

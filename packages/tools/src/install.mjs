@@ -14,7 +14,7 @@ import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const root = resolve(dirname(fileURLToPath(import.meta.url)), "../../..");
-const PNPM = "pnpm@12.21.0";
+const PNPM = "pnpm@12.31.0";
 const ENGINE = `@dynoxide/${process.platform}-${process.arch}`;
 /** Holds the result of `describeInstall()` after the last install. */
 const STAMP = "node_modules/.todoke-installed";

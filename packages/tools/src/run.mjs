@@ -1,17 +1,11 @@
-// Runs every npm script of the repository. It installs missing dependencies and switches to Node
-// 24. Keep its syntax old enough for Node 14, so that it can report an unsuitable Node.
-import { spawn, spawnSync } from "node:child_process";
-import { createRequire } from "node:module";
-import { delimiter, dirname, join } from "node:path";
+// Runs every npm script of the repository. It first installs missing dependencies.
+// Keep its syntax old enough for Node 14, so that it can report an unsuitable Node.
+import { spawn } from "node:child_process";
+import { join } from "node:path";
 import { withoutDashes } from "./arguments.mjs";
 import { ensureInstalled, root } from "./install.mjs";
 
-const NEEDED_NODE = 24;
-const runningNode = Number.parseInt(process.versions.node, 10);
-/** From Node 20 on, these platforms get Node 24 as an optional dependency. */
-const canInstallNode =
-  runningNode >= 20 && process.platform === "linux" && ["x64", "arm64"].includes(process.arch);
-const UNSUITABLE_NODE = `Todoke needs Node ${NEEDED_NODE} or later and this is ${process.versions.node}: install it from https://nodejs.org and run the command again.`;
+const NEEDED_NODE = 26;
 
 const lint = [["node_modules/@biomejs/biome/bin/biome", "check"]];
 const typecheck = [
@@ -43,22 +37,6 @@ const commands = {
   check: [...lint, ...typecheck],
 };
 
-/** This Node if it is new enough, else the one that was installed beside it. */
-function findNode() {
-  if (runningNode >= NEEDED_NODE) return process.execPath;
-  const name = `node-${process.platform}-${process.arch}`;
-  let binary;
-  try {
-    const manifest = createRequire(join(root, "package.json")).resolve(`${name}/package.json`);
-    binary = join(dirname(manifest), "bin/node");
-  } catch {
-    return fail(`The optional dependency ${name} was not installed. ${UNSUITABLE_NODE}`);
-  }
-  // The installed binary does not start on Alpine or with an old glibc.
-  if (spawnSync(binary, ["--version"]).status === 0) return binary;
-  return fail(`The Node of ${name} does not start on this system. ${UNSUITABLE_NODE}`);
-}
-
 function fail(message) {
   process.stderr.write(`${message}\n`);
   process.exit(2);
@@ -69,7 +47,11 @@ const steps = commands[name];
 if (steps === undefined) {
   fail(`Unknown command "${name}". The commands are: ${Object.keys(commands).join(", ")}`);
 }
-if (runningNode < NEEDED_NODE && !canInstallNode) fail(UNSUITABLE_NODE);
+if (Number.parseInt(process.versions.node, 10) < NEEDED_NODE) {
+  fail(
+    `Todoke needs Node ${NEEDED_NODE} or later and this is ${process.versions.node}: install it from https://nodejs.org and run the command again.`,
+  );
+}
 const args = withoutDashes(passedArgs);
 try {
   ensureInstalled();
@@ -77,10 +59,8 @@ try {
   fail(error.message);
 }
 
-const node = findNode();
 const env = {
   ...process.env,
-  PATH: `${dirname(node)}${delimiter}${process.env.PATH}`,
   // Saves half a second of each start, for 25 MB of disk.
   NODE_COMPILE_CACHE: join(root, "node_modules/.cache/node"),
 };
@@ -105,7 +85,7 @@ for (const [file, ...stepArgs] of steps) {
   const cwd = file.startsWith("packages/") ? (process.env.INIT_CWD ?? process.cwd()) : root;
   // Without this flag, V8 keeps up to 100 MB more memory for garbage.
   const flags = name === "start" ? ["--max-semi-space-size=2"] : [];
-  child = spawn(node, [...flags, ...scriptArgs], { cwd, env, stdio: "inherit" });
+  child = spawn(process.execPath, [...flags, ...scriptArgs], { cwd, env, stdio: "inherit" });
   const status = await new Promise((done) => {
     child.on("exit", (code, signal) => done(code ?? (signal === "SIGINT" ? 130 : 1)));
   });

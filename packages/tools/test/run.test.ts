@@ -4,16 +4,13 @@ import { expect, test } from "vitest";
 
 const RUN = join(import.meta.dirname, "../src/run.mjs");
 
-test.each([
-  ["start", "18.20.0", "linux"],
-  ["test", "22.1.0", "darwin"],
-])("npm %s with Node %s on %s says which Node it needs", (script, version, platform) => {
-  const pretend = `Object.defineProperty(process.versions, "node", { value: "${version}" });
-      Object.defineProperty(process, "platform", { value: "${platform}" });`;
-  const args = ["--import", `data:text/javascript,${pretend}`, RUN, script, "--help"];
+test("a script on an older Node says which Node it needs", () => {
+  const pretend = `Object.defineProperty(process.versions, "node", { value: "24.24.0" });`;
+  const args = ["--import", `data:text/javascript,${pretend}`, RUN, "start", "--help"];
   expect(spawnSync(process.execPath, args, { encoding: "utf8" })).toMatchObject({
     status: 2,
-    stderr: `Todoke needs Node 24 or later and this is ${version}: install it from https://nodejs.org and run the command again.\n`,
+    stderr:
+      "Todoke needs Node 26 or later and this is 24.24.0: install it from https://nodejs.org and run the command again.\n",
   });
 });
 

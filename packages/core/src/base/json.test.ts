@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseForCopy, parseJson, stringifyJson } from "./json.ts";
 
@@ -53,14 +53,14 @@ test.each([
   ["longitudes", fc.float({ noNaN: true, min: 139, max: 140 })],
   ["megabytes", fc.nat().map((bytes) => bytes / 2 ** 20)],
   ["powers of two", fc.integer({ min: -1_074, max: -1 }).map((power) => 2 ** power)],
-])("reads printed %s as JSON.parse does, also after a copy", (_, numbers) => {
+])("reads printed %s as JSON.parse does, also after a copy", async (_, numbers) => {
   const property = fc.property(numbers, (value) => {
     const text = `[${value},${asPython(value)}]`;
     // An array of events is copied, and a webhook writes what it has read.
     const texts = [text, JSON.stringify(parseForCopy(text)), stringifyJson(parseJson(text))];
     expect(texts.map(parseJson)).toEqual(Array(3).fill(JSON.parse(text)));
   });
-  fc.assert(property, { seed: 20270102, numRuns: 2_000 });
+  await fc.assert(property, { seed: 20270102, numRuns: 2_000 });
 });
 
 test("skips a byte order mark, and returns undefined for invalid JSON", () => {

@@ -1,5 +1,5 @@
 import { wrapInSnsEnvelope } from "@todoke/testing/queue-record";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
 import { type App, eventOf, receive, resultsOf } from "../../test/receive.ts";
@@ -67,7 +67,7 @@ describe("a second event with the same id", () => {
     expect(second.mismatch(eventOf({}, {}, { event_type: "t" }))).toContain('has the type "t"');
   });
 
-  test("is never a duplicate if the definition would publish something else", () => {
+  test("is never a duplicate if the definition would publish something else", async () => {
     const app = reading(({ body }) => (body.a ? Object(body.b).x : body.c ? body : "b" in body));
     const value = fc.constantFrom<unknown>(0, 1, null, [], [1], { x: 1 }, { x: [2] });
     const fields = fc.dictionary(fc.constantFrom("a", "b", "c"), value);
@@ -76,7 +76,7 @@ describe("a second event with the same id", () => {
         JSON.parse(eventOf(app, around(one)).notification?.body ?? "");
       if (!differs(app, first, second)) expect(published(second)).toEqual(published(first));
     });
-    fc.assert(property, { seed: 1, numRuns: 400 });
+    await fc.assert(property, { seed: 1, numRuns: 400 });
   });
 
   test.each<[(message: Message) => unknown, object, object, boolean]>([

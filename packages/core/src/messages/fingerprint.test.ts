@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { isJsonObject, type Json, type JsonObject, parseJson } from "../base/json.ts";
 import { fingerprint, payloadFingerprints, sha256Hex, withoutTracing } from "./fingerprint.ts";
@@ -95,8 +95,8 @@ const payloads: fc.Arbitrary<JsonObject> = fc
   // True because jsonValue makes JSON values only, and dictionary an object of them.
   .map((value) => value as JsonObject);
 
-test("shuffling keys never changes it", () => {
-  fc.assert(
+test("shuffling keys never changes it", async () => {
+  await fc.assert(
     fc.property(payloads, (payload) => {
       const mark = fingerprint(payload);
       expect(mark.kind).toBe("fingerprint");
@@ -106,8 +106,8 @@ test("shuffling keys never changes it", () => {
   );
 });
 
-test("one more key always changes it", () => {
-  fc.assert(
+test("one more key always changes it", async () => {
+  await fc.assert(
     fc.property(payloads, (payload) => {
       fc.pre(!("one more" in payload));
       expect(fingerprint({ ...payload, "one more": null })).not.toEqual(fingerprint(payload));

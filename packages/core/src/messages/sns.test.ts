@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type App, eventOf, receive, resultsOf } from "../../test/receive.ts";
 import { retryIdOf } from "../consumer/waits.ts";
@@ -165,7 +165,7 @@ describe("in any nesting of envelopes, arrays and split", () => {
     return { body, expected };
   }
 
-  test("each event and the redrive of its dead letter have the innermost envelope's fields", () => {
+  test("each event and the redrive of its dead letter have the innermost envelope's fields", async () => {
     const property = fc.property(messages, (message) => {
       const { body, expected } = publish(message, 0);
       const events = receive(echo, body);
@@ -173,10 +173,10 @@ describe("in any nesting of envelopes, arrays and split", () => {
       expect(events.map((one) => seenIn(one.body))).toEqual(expected.map((fields) => [fields]));
       expect(new Set(events.map((one) => rowOf(one, new Map()).id)).size).toBe(expected.length);
     });
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    await fc.assert(property, { seed: 1, numRuns: 100 });
   });
 
-  test("the fields change no event id, no fingerprint and no digest", () => {
+  test("the fields change no event id, no fingerprint and no digest", async () => {
     const app: App = { ...echo, eventId: (_, message) => sha256Hex(JSON.stringify(message)) };
     const storedOf = (body: object) =>
       receive(app, body).map((one) => {
@@ -186,7 +186,7 @@ describe("in any nesting of envelopes, arrays and split", () => {
     const property = fc.property(messages, (message) => {
       expect(storedOf(publish(message, 1).body)).toEqual(storedOf(publish(message, 0).body));
     });
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    await fc.assert(property, { seed: 1, numRuns: 100 });
   });
 });
 

@@ -1,12 +1,12 @@
 import { defaultTextMapGetter, ROOT_CONTEXT, trace } from "@opentelemetry/api";
 import { W3CTraceContextPropagator } from "@opentelemetry/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseTrace } from "./trace.ts";
 
 const traceparent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
-test("a traceparent is valid if and only if OpenTelemetry accepts it", () => {
+test("a traceparent is valid if and only if OpenTelemetry accepts it", async () => {
   const hex = (length: number) =>
     fc.oneof(
       {
@@ -44,7 +44,7 @@ test("a traceparent is valid if and only if OpenTelemetry accepts it", () => {
     seen.add(isValid);
     expect(parseTrace(carrier) !== undefined).toBe(isValid);
   };
-  fc.assert(fc.property(text, agrees), { seed: 1, numRuns: 2_000 });
+  await fc.assert(fc.property(text, agrees), { seed: 1, numRuns: 2_000 });
   expect(seen.size).toBe(2);
 });
 

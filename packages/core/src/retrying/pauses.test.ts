@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { RequestedPause } from "../base/retry-after.ts";
 import type { QueueRecord } from "../messages/message.ts";

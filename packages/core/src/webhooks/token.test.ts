@@ -1,6 +1,6 @@
 import crypto from "node:crypto";
 import { syncBuiltinESMExports } from "node:module";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { plainBody } from "../messages/attributes.ts";
 import { type Endpoint, type EndpointOptions, toEndpoint } from "./endpoint.ts";

@@ -9,7 +9,7 @@ import {
 import { buildMessage } from "@todoke/testing/domain";
 import { startWorld } from "@todoke/testing/world";
 import { Entity, type EntityConfiguration, Service } from "electrodb";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import * as z from "zod";
 
@@ -143,7 +143,7 @@ test("random writes give the same rows and refusals as plain ElectroDB", async (
   }
 
   // One long history, so that later events meet the rows of earlier ones.
-  const history = fc.sample(fc.array(operation, { minLength: 1, maxLength: 3 }), {
+  const history = await fc.sample(fc.array(operation, { minLength: 1, maxLength: 3 }), {
     seed: 20260520,
     numRuns: 150,
   });

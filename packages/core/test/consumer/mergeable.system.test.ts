@@ -7,7 +7,7 @@ import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { createQueueRecord } from "@todoke/testing/queue-record";
 import { startWorld, type World } from "@todoke/testing/world";
 import { Entity } from "electrodb";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import * as z from "zod";
 
@@ -294,7 +294,7 @@ test("each event of a merged batch has the result that it has alone", async () =
     {
       seed: Number(process.env.TODOKE_TEST_SEED ?? 1),
       numRuns,
-      unbiased: true,
+      plugins: [fc.unbiased()],
       endOnFailure: true,
     },
   );

@@ -1,7 +1,7 @@
 // The seeded runs, and how their results must agree with the reference model.
 // TODOKE_TEST_SEED and TODOKE_TEST_RUNS try more.
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import type { Message, Observed, Run } from "./deliveries.ts";
 import type { Faults } from "./faults.ts";
@@ -72,16 +72,20 @@ const choices = fc.record({
  * are at the end of a chain that is too long.
  */
 const inMessages = (all: fc.Arbitrary<readonly Event[]>, group?: string) =>
-  fc.tuple(all, fc.infiniteStream(choices, { noHistory: true })).map(([some, draws]) => {
-    const messages: (Message & { readonly events: Event[] })[] = [];
-    for (const event of some) {
-      const { joins, sentIn, depth } = draws.next().value;
-      if (messages.length === 0 || !joins)
-        messages.push({ events: [], sentIn, depth, ...(group && { group }) });
-      messages.at(-1)?.events.push(event);
-    }
-    return messages;
-  });
+  fc
+    .tuple(all, fc.iterator(choices, { minLength: Number.POSITIVE_INFINITY, noHistory: true }))
+    .map(([some, draws]) => {
+      const messages: (Message & { readonly events: Event[] })[] = [];
+      for (const event of some) {
+        const { done, value } = draws.next();
+        if (done) throw new Error("The choices have ended");
+        const { joins, sentIn, depth } = value;
+        if (messages.length === 0 || !joins)
+          messages.push({ events: [], sentIn, depth, ...(group && { group }) });
+        messages.at(-1)?.events.push(event);
+      }
+      return messages;
+    });
 
 const callFault = fc.constantFrom("fail", "lose answer", "lose answer", "conflict", "crash");
 const faultsOfDelivery: fc.Arbitrary<Faults> = fc.record(
@@ -250,7 +254,7 @@ export async function assertProperty(
   await fc.assert(property, {
     seed: Number(process.env.TODOKE_TEST_SEED ?? 1),
     numRuns: Number(process.env.TODOKE_TEST_RUNS ?? defaultRuns),
-    unbiased: true,
+    plugins: [fc.unbiased()],
     endOnFailure: true,
   });
 }

@@ -4,7 +4,7 @@ import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { tables } from "@todoke/testing/domain";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import pg from "pg";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Faults } from "../model/faults.ts";
@@ -280,7 +280,7 @@ async function playAll<Input>(
   await fc.assert(property, {
     seed: Number(TODOKE_TEST_SEED ?? 1),
     numRuns: Number(TODOKE_TEST_RUNS ?? defaultRuns),
-    unbiased: true,
+    plugins: [fc.unbiased()],
     endOnFailure: true,
   });
   if (TODOKE_TEST_SEED ?? TODOKE_TEST_RUNS) return;

@@ -1,6 +1,7 @@
 // Asks the compiler what an app can import, and which fields and arguments that leads to.
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { root } from "@todoke/testing/root";
+import { createFileSystemLayer } from "typescript/fs";
 import {
   API,
   ModifierFlags,
@@ -9,7 +10,7 @@ import {
   SignatureKind,
   SymbolFlags,
   type Type,
-} from "typescript/unstable/sync";
+} from "typescript/sync";
 import { read } from "./page.ts";
 
 /** Apps only pass these on, or their fields are those of DynamoDB, SST or a Postgres client. */
@@ -61,9 +62,10 @@ export const readExports = (sections: readonly string[]): Exports =>
   withProject((project) => exportsOf(project, sections));
 
 export function withProject<Result>(use: (project: Project) => Result): Result {
-  const api = new API({ cwd: root, fs: { readFile: (file) => virtualFiles[resolve(file)] } });
+  const api = new API({ cwd: root });
+  const fileSystem = createFileSystemLayer(Object.entries(virtualFiles));
   try {
-    const [project] = api.updateSnapshot({ openProjects: [config] }).getProjects();
+    const [project] = api.createSnapshot({ openProjects: [config], fileSystem }).getProjects();
     if (project === undefined) throw new Error("The compiler has not opened the project");
     return use(project);
   } finally {

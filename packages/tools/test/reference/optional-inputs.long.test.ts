@@ -5,7 +5,7 @@ import {
   SymbolFlags,
   type Type,
   TypeFlags,
-} from "typescript/unstable/sync";
+} from "typescript/sync";
 import { expect, test } from "vitest";
 import { inCall, isOurs, isPrivate, modules, withProject } from "./exports.ts";
 

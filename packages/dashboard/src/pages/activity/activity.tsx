@@ -37,7 +37,7 @@ export function ActivityPage(): JSX.Element {
             columns={["at", "action", "actor", "reason", "event_id", "job_id", "target", "up_to"]}
             load={async (cursor, signal) => {
               const page = await sendRequest(
-                api.activity.$get({ query: { cursor, limit: 200 } }, withAbortSignal(signal)),
+                api.activity.$get({ query: { cursor, limit: "200" } }, withAbortSignal(signal)),
               );
               return {
                 ...page,

@@ -259,7 +259,7 @@ export function JobsUnderWay(props: {
     "jobs",
     async (signal) => {
       const page = await sendRequest(
-        api.jobs.$get({ query: { limit: 10 } }, withAbortSignal(signal)),
+        api.jobs.$get({ query: { limit: "10" } }, withAbortSignal(signal)),
       );
       setDismissed((ids) => ids ?? page.items.filter((job) => !isOpen(job)).map(({ id }) => id));
       return page;
@@ -333,7 +333,7 @@ function JobResults(props: { id: string }): JSX.Element {
   const load = (cursor: string | undefined, signal: AbortSignal, limit = RESULTS_PER_PAGE) =>
     sendRequest(
       api.jobs[":job_id"].results.$get(
-        { param: { job_id }, query: { cursor, limit } },
+        { param: { job_id }, query: { cursor, limit: String(limit) } },
         withAbortSignal(signal),
       ),
     );

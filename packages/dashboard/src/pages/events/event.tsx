@@ -355,7 +355,7 @@ function RowItem(props: { row: BusinessRow }): JSX.Element {
 function OmittedRow(props: { row: BusinessRow; eventId: string; index: number }): JSX.Element {
   const [isWanted, setWanted] = createSignal(false);
   function Row(): JSX.Element {
-    const param = { event_id: encodeURIComponent(props.eventId), index: props.index };
+    const param = { event_id: encodeURIComponent(props.eventId), index: String(props.index) };
     const row = createPolled(
       undefined,
       (signal) =>

@@ -1,5 +1,5 @@
 import type { Event } from "@todoke/operations/contract";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { createRoot } from "solid-js";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { clearCache, noteNavigation } from "../../api/cache.ts";

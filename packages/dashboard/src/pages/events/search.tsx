@@ -103,7 +103,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
     ),
   );
   const retryingSearch = createSteps(async (_, signal) => {
-    const query = { text, limit: ROWS_AT_ONCE };
+    const query = { text, limit: String(ROWS_AT_ONCE) };
     // One page is enough. The Retrying page has the others.
     const page = await sendRequest(api.retrying.$get({ query }, withAbortSignal(signal)));
     return { ...page, next_cursor: undefined };

@@ -109,7 +109,7 @@ export function SweeperRuns(): JSX.Element {
             columns={[...columns, "trigger", "error"]}
             load={(cursor, signal) =>
               sendRequest(
-                api.sweeper.runs.$get({ query: { cursor, limit: 200 } }, withAbortSignal(signal)),
+                api.sweeper.runs.$get({ query: { cursor, limit: "200" } }, withAbortSignal(signal)),
               )
             }
           />
