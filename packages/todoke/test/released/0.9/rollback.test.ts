@@ -1,4 +1,4 @@
-// Version 0.8 continues what today's code has stored. This builds it from the git history.
+// Version 0.9 continues what today's code has stored. This builds it from the git history.
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { close, listen } from "@todoke/local/base/server";
@@ -7,8 +7,30 @@ import { expect, onTestFinished, test } from "vitest";
 import { addRelease, hasRelease } from "../../release.ts";
 import { configuration, invoice, openStage } from "../../stage.ts";
 
-test.runIf(process.env.CI || hasRelease("0.8"))(
-  "0.8 continues a job, both pauses and an alert",
+/** A fee is added to a balance, so a second one would show. */
+const CONSUMER = `
+import { createConsumer, defineEvent, timer } from "todoke";
+import * as z from "zod";
+import { Balance, invoicePaid } from "./events.ts";
+
+const feeDue = defineEvent({
+  type: "fee.due",
+  schema: z.object({ planId: z.string() }),
+  eventId: ({ planId }) => "fee of " + planId,
+  write: () => [Balance.update({ customerId: "fees" }).add({ yen: 1 })],
+  notify: ({ planId }) => ({ body: { planId } }),
+});
+const planStarted = defineEvent({
+  type: "plan.started",
+  schema: z.object({ planId: z.string(), at: z.number() }),
+  eventId: ({ planId }) => planId,
+  write: ({ planId, at }) => [timer(new Date(at), feeDue, { planId })],
+  notify: ({ planId }) => ({ body: { planId } }),
+});
+export const handler = createConsumer({ events: [invoicePaid, planStarted, feeDue] });`;
+
+test.runIf(process.env.CI || hasRelease("0.9"))(
+  "0.9 continues a job, both pauses, an alert and a timer",
   { timeout: 600_000 },
   async () => {
     const headings: string[] = [];
@@ -21,12 +43,13 @@ test.runIf(process.env.CI || hasRelease("0.8"))(
     const stage = await openStage();
     onTestFinished(stage.close);
     const { api } = stage;
-    const install = await addRelease(stage.app, "0.8");
+    const install = await addRelease(stage.app, "0.9");
     writeInto(
       stage.app,
       "sst.config.ts",
       configuration.replace("tables: [billing],", `$& alerts: { slack: ${hook} },`),
     );
+    writeInto(stage.app, "src/consumer.ts", CONSUMER);
     /** @returns the alerts about the dead letter */
     async function sweep(times: number) {
       for (let run = 0; run < times; run++) await stage.sweep();
@@ -35,7 +58,10 @@ test.runIf(process.env.CI || hasRelease("0.8"))(
 
     await stage.deploy();
     await stage.listen();
+    // Each sweep is two minutes after the one before, so it is due after the rollback.
+    const plan = { type: "plan.started", data: { planId: "P-1", at: Date.now() + 13 * 60_000 } };
     await stage.deliver([
+      plan,
       invoice("I-1", "C-1", 1),
       invoice("I-2", "C-1", 10),
       invoice("I-9", "C-1", 0.5),
@@ -56,13 +82,17 @@ test.runIf(process.env.CI || hasRelease("0.8"))(
     expect(job.state).toBe("running");
     expect(await stage.notifications("I-1", "I-2", "I-3")).toEqual([2, 1, 0]);
     const readLists = () =>
-      Promise.all(["/jobs", "/activity", "/sweeper/runs", "/consumer"].map((path) => api(path)));
+      Promise.all(
+        ["/jobs", "/activity", "/sweeper/runs", "/consumer", "/sweeper/timers"].map((path) =>
+          api(path),
+        ),
+      );
     const lists = await readLists();
     expect(JSON.stringify([lists, await api("/overview")])).not.toContain("__edb_");
 
-    install("0.8");
+    install("0.9");
     await stage.deploy();
-    expect((await api("/system/checks")).version).toBe("0.8.0");
+    expect((await api("/system/checks")).version).toBe("0.9.0");
     expect(await readLists()).toEqual(lists);
     expect(await sweep(2)).toEqual([]);
     expect(await api(`/jobs/${job.id}`)).toMatchObject({
@@ -80,6 +110,8 @@ test.runIf(process.env.CI || hasRelease("0.8"))(
     expect(JSON.stringify(overview)).not.toContain("__edb_");
     expect(await stage.notifications("I-1", "I-2", "I-3", "I-4")).toEqual([2, 2, 0, 0]);
 
+    expect(await stage.balance("fees")).toBe(0);
+
     await api("/consumer/resume", {});
     await api("/sweeper/resume", {});
     await api("/jobs", { action: "dead_letters.discard", letters: { event_type: "invoice.paid" } });
@@ -88,5 +120,12 @@ test.runIf(process.env.CI || hasRelease("0.8"))(
     await stage.drained();
     expect(await stage.notifications("I-1", "I-2", "I-3", "I-4")).toEqual([2, 2, 1, 1]);
     expect([await stage.balance("C-1"), await stage.counted()]).toEqual([1_111, 4]);
+
+    await stage.deliver([plan]);
+    await sweep(1);
+    await stage.drained();
+    expect(await stage.balance("fees")).toBe(1);
+    expect(await stage.notifications("P-1", "fee of P-1")).toEqual([1, 1]);
+    expect(await api("/sweeper/timers")).toMatchObject({ items: [] });
   },
 );

@@ -21,15 +21,8 @@ export interface CallOptions {
 export type Answer = Fields &
   Record<"items" | "causes" | "checks" | "letters" | "outcomes" | "timeline" | "history", Json[]>;
 
-/** @returns for example `GET /api/v1/me` */
-export const routesIn = ({ paths }: Json): string[] =>
-  Object.keys(paths).flatMap((path) =>
-    Object.keys(paths[path]).map((method) => `${method.toUpperCase()} ${path}`),
-  );
-
 export function createApi(address: () => string, tokenOf: (role: string) => string) {
   const released = frozenJson(lastRelease, "openapi.json");
-  const called = new Set<string>();
 
   /** Calls a route, and checks the answer against the release's schema. */
   async function call(route: string, options: CallOptions = {}): Promise<Answer> {
@@ -56,7 +49,6 @@ export function createApi(address: () => string, tokenOf: (role: string) => stri
     });
     const text = await response.text();
     const answer = JSON.parse(text);
-    called.add(route);
     const shown = `${method} ${url.pathname}${url.search}: ${response.status} ${text.slice(0, 300)}`;
     if (problem !== undefined) {
       expect(answer.code, shown).toBe(problem);
@@ -81,11 +73,6 @@ export function createApi(address: () => string, tokenOf: (role: string) => stri
       allPages((next) => get(route, { query: { limit: 200, ...query, ...next } })),
     /** What today's OpenAPI document lacks of the release's. */
     losses: async () => contractLosses(released, await openapi()),
-    /** The release's routes that no test has called, except those of an earlier release. */
-    uncalledRoutes(earlier?: string): string[] {
-      const old = earlier === undefined ? [] : routesIn(frozenJson(earlier, "openapi.json"));
-      return routesIn(released).filter((route) => !called.has(route) && !old.includes(route));
-    },
   };
 }
 

@@ -1,4 +1,4 @@
-// The tests that the clone of each release must pass.
+// The tests of a clone: of each release's state folder, and of the last release's files.
 
 import { createHmac } from "node:crypto";
 import { writeFileSync } from "node:fs";

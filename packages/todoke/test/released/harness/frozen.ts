@@ -22,6 +22,3 @@ export const frozenText = (release: string, name: string): string =>
 
 export const frozenJson = (release: string, name: string): Json =>
   JSON.parse(frozenText(release, name));
-
-export const warningCodesOf = (release: string): string[] =>
-  frozenText(release, "warning-codes.txt").trim().split("\n");
