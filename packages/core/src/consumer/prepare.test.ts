@@ -312,3 +312,9 @@ test("a copy is a duplicate although its decimals were recorded as strings", () 
     expect(eventOf({}, copy).mismatch(stored)).toBeUndefined();
   expect(eventOf({}, text.replace(",", ", ")).mismatch(stored)).toContain("differs in its payload");
 });
+
+// Which step overflows the stack depends on the version of Node.
+test("records that are nested deeper than the stack are refused", () => {
+  const body = `{"Records":[{"a":${"[".repeat(9_999)}${"]".repeat(9_999)}},{}]}`;
+  expect(resultsOf({ typeOf: () => "t" }, body)[0]).toContain("nested too deeply");
+});

@@ -28,7 +28,7 @@ async function bundleLibraries(folder: string): Promise<void> {
   }
   await build({
     entryPoints: [join(folder, "*.js")],
-    // An alias is resolved from the working folder. The root has older versions of the SDK.
+    // An alias is resolved from the working folder. The root can have other versions of the SDK.
     absWorkingDir: join(root, "packages/lambda"),
     alias: Object.fromEntries(libraries.map((library) => [library, library])),
     outdir: folder,
