@@ -55,7 +55,7 @@ test("a table and a subscriber of infra/ run, with the secrets of .env", async (
     clone,
     "packages/functions/src/counter.ts",
     `import { Resource } from "sst";
-    import { createSubscriber } from "./library/create-subscriber.ts";
+    import { createSubscriber } from "todoke/subscriber";
     console.log(Resource.Greeting.value);
     const add = { TableName: Resource.Counts.name, UpdateExpression: "ADD events :one", ExpressionAttributeValues: { ":one": 1 } };
     export const handler = createSubscriber({ on: ({ eventType }, { once }) => once([{ Update: { ...add, Key: { pk: eventType } } }]) });`,
