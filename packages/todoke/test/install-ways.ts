@@ -52,7 +52,7 @@ export function testPnpmInstall(way: string, app: string): void {
     const libraries = block("getting-started.md", "npm install electrodb")
       .replace("npm install", "")
       .trim();
-    await run(app, `${install} sst@4 @types/node@24 ${libraries}`);
+    await run(app, `${install} sst@4 @types/node@26 ${libraries}`);
     writeExample(app);
   }, INSTALL_MILLISECONDS);
   testInstalledApp(app);

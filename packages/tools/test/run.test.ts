@@ -14,7 +14,7 @@ test("a script on an older Node says which Node it needs", () => {
   });
 });
 
-// clone-installs.test.ts has these cases with the real npm and pnpm.
+// clone-installs.rehearsals.test.ts has these cases with the real npm and pnpm.
 const { withoutDashes } = await import(new URL("../src/arguments.mjs", import.meta.url).href);
 
 test.each([

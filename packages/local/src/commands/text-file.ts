@@ -12,7 +12,7 @@ export interface DecodeOptions {
 }
 
 const NAME_THE_ENCODING =
-  "Save it as UTF-8, or name its encoding: --encoding shift_jis, euc-jp, windows-1252 or utf-16le.";
+  "Save it as UTF-8, or name its encoding: --encoding shift_jis, euc-jp, windows-1252, utf-16le or utf-16be.";
 
 /**
  * Decodes a file that the user has named. It never guesses the encoding or replaces a character: an
