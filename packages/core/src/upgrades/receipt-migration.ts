@@ -229,7 +229,8 @@ async function continuePass<Cursor>(
       ...nextCursors.filter((cursor) => cursor !== undefined),
       ...cursors.slice(limits.shardCount),
     ];
-    await save(isFirstPass);
+    // `found_at` is written again, because a run that is still in the previous pass can lower it.
+    await save(isFirstPass || savingFound !== undefined);
   }
   // After an outage, the pass that was finished just now can be old, and the next one is due.
   if (cursors.length === 0 && run.clock() >= started_at + intervalMilliseconds)

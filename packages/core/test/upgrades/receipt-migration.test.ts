@@ -1,4 +1,8 @@
-import { DeleteTableCommand } from "@aws-sdk/client-dynamodb";
+import {
+  type AttributeValue,
+  DeleteTableCommand,
+  type UpdateItemCommand,
+} from "@aws-sdk/client-dynamodb";
 import { PutCommand } from "@aws-sdk/lib-dynamodb";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { isReceiptKey } from "@todoke/core/inbox/receipt";
@@ -111,6 +115,44 @@ test("a pass that has found a row does not end it, also if the run fails after t
   stop();
   expect(await migrate()).toEqual({ written: 0 });
   expect(await passesAfter(HOUR)).toBe(true);
+});
+
+/** Starts a run, and holds its first update of the progress whose columns match. */
+async function holdRun(matches: (values: Record<string, AttributeValue>) => boolean) {
+  const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const host = world.sweeper();
+  const send = async (command: UpdateItemCommand, options: object) => {
+    if (matches(command.input.ExpressionAttributeValues ?? {})) {
+      reached.resolve();
+      await released.promise;
+    }
+    return host.dynamodb.send(command, options);
+  };
+  const dynamodb = Object.create(host.dynamodb, { send: { value: send } });
+  const run = migrateReceipts({ ...host, dynamodb }, fortyFiveSeconds);
+  expect(await Promise.race([reached.promise, run])).toBeUndefined();
+  return () => {
+    released.resolve();
+    return run;
+  };
+}
+
+test("a run that is still in the previous pass does not end it", async () => {
+  await migrate(() => (world.gateway.counts().UpdateItem ? 4_000 : 45_000));
+  world.now += 2 * HOUR;
+  await world.tables.put([{ ...keptRow, keep: false }, rowOfNow("during the outage")]);
+
+  const finishLate = await holdRun((values) => ":found_at" in values);
+  let saves = 0;
+  const finishNext = await holdRun(
+    (values) => values[":started_at"]?.N === String(world.now) && ++saves === 2,
+  );
+  await finishLate();
+  await finishNext();
+
+  await world.tables.put([rowOfNow("after both")]);
+  world.now += HOUR;
+  expect(await migrate()).toEqual({ written: 1 });
 });
 
 test("a kept row whose transaction had no room for a receipt does not keep it going", async () => {
