@@ -85,7 +85,8 @@ const linksOf = ({ resources }: Deployment): Resource["inputs"][] =>
     .filter(({ type }) => type === "todoke.index.Todoke");
 
 function todoke(stage: string, variables: object = {}) {
-  const env = { ...aws.environment, ...endpoints, AWS_EC2_METADATA_DISABLED: "true", ...variables };
+  const offline = { AWS_EC2_METADATA_DISABLED: "true", npm_config_update_notifier: "false" };
+  const env = { ...aws.environment, ...endpoints, ...offline, ...variables };
   const args = ["todoke", "check", "--stage", stage, "--json"];
   return new Promise<{ status: unknown; stdout: string; stderr: string }>((resolve) => {
     execFile("npx", args, { cwd: app, env }, (error, stdout, stderr) =>

@@ -83,7 +83,7 @@ let stopDynamoDb: () => Promise<void>;
 let start: (flags: string) => Promise<Record<string, unknown>>;
 let summary: Record<string, unknown>;
 let rows: readonly Row[];
-let flag: Row | undefined;
+let dynamodbUrl: string;
 
 /** Is down for its first five calls. The user signs up when it has recovered. */
 let calls = 0;
@@ -157,7 +157,7 @@ beforeAll(async () => {
   summary = await start("--deliveries 3 --crash 0.3");
   const client = createClients(dynamodb.url).dynamodb;
   rows = await createDirectRows(client).all("Billing");
-  flag = await createDirectRows(client).get("Ops", { kind: "flag", id: "no notification" });
+  dynamodbUrl = dynamodb.url;
   client.destroy();
 });
 afterAll(async () => {
@@ -184,8 +184,6 @@ test("packs: no number twice, none too many, and only they are published", () =>
   expect(packs.sort(byNumber).map(({ number }) => number)).toEqual(upTo(8));
   expect(published("G-").sort(byNumber)).toMatchObject(packs);
   expect(published("season/")).toEqual([]);
-  // It makes the API count sent events by their rows.
-  expect(flag).toBeDefined();
 });
 
 test("account: the applied changes form one path from new to the stored state", () => {
@@ -224,3 +222,14 @@ test("thin webhook: an outage makes no dead letter, and duplicates fetch nothing
 
 test("the examples compile against the installed package", () =>
   checkTypes(app, { target: "esnext" }));
+
+// Without crashes, because the flag is written after the commit.
+test("an event without a notification makes the API count sent events by their rows", async () => {
+  const season = { type: "season.opened", data: { seasonId: "spring", size: 1 } };
+  writeInto(app, "events.jsonl", JSON.stringify(season));
+  expect(await start("")).toMatchObject({ recorded: 1 });
+  const client = createClients(dynamodbUrl).dynamodb;
+  const flag = await createDirectRows(client).get("Ops", { kind: "flag", id: "no notification" });
+  client.destroy();
+  expect(flag).toBeDefined();
+});
