@@ -24,8 +24,7 @@ import { computeExpiryWindow, expiresWithin } from "./expiry-window.ts";
 
 /** @param now epoch milliseconds */
 export function computeEventState(row: InboxRow, now: number): c.EventState {
-  // An event without a notification is stored with the status `sent`, so that older consumers and
-  // sweepers leave it alone.
+  // An event without a notification is stored with the status `sent`.
   if (row.no_notification) return "no_notification";
   if (row.status === "sent") return "sent";
   if (row.parked_at !== undefined) return "parked";

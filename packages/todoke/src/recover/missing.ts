@@ -84,8 +84,7 @@ function asProof(item: Item): Proof | undefined {
     const { event_id: eventId, marked } = readReceipt(item);
     return { keys: [key, eventId], eventId, time, marked };
   }
-  // An inbox row has no receipt at first if its transaction had no room for one. The sweeper adds it
-  // within an hour, but only in the table that is in use.
+  // An inbox row has no receipt if its transaction had no room for one.
   if (item.status !== undefined) return { keys: [receiptKey(key), key], eventId: key, time };
   const doneAt = item.done_at?.N;
   if (doneAt === undefined) return undefined;

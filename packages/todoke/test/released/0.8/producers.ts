@@ -32,7 +32,6 @@ export function createClub(app: App, carrier: ReturnType<typeof useCarrier>) {
 }
 
 /** Times for reminders, in their order. */
-export const MARCH = "2050-03-01T09:00:00+09:00";
 export const APRIL = "2050-04-01T09:00:00+09:00";
 export const MAY = "2050-05-01T09:00:00+09:00";
 
