@@ -27,7 +27,9 @@ catalog:
   "@opentelemetry/core": 3.2.0
   "@shopify/shopify-api": 15.0.0
   "@slack/bolt": 5.2.0
-  "@solidjs/router": 1.0.3
+  "@solidjs/router": 2.0.1
+  "@solidjs/vite-plugin": 3.0.1
+  "@solidjs/web": 2.0.5
   "@standard-schema/spec": 1.1.0
   "@streamparser/json": 0.0.26
   "@types/aws-lambda": 8.10.166
@@ -56,7 +58,7 @@ catalog:
   postgres: 4.4.0
   postgres3: npm:postgres@3.4.13
   resend: 6.45.0
-  solid-js: 1.9.21
+  solid-js: 2.0.6
   sst: 4.17.2
   standardwebhooks: 1.4.2
   stripe: 23.4.0
@@ -64,7 +66,6 @@ catalog:
   typescript: 7.1.2
   uuid: 14.0.3
   vite: 8.4.6
-  vite-plugin-solid: 2.11.17
   vitest: 5.1.2
   zod: 4.7.3
 

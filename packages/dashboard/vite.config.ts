@@ -1,5 +1,5 @@
+import solid from "@solidjs/vite-plugin";
 import { defineConfig } from "vite";
-import solid from "vite-plugin-solid";
 
 /** Builds into `dist`, or into the folder given with `--outDir`. */
 export default defineConfig({

@@ -5,7 +5,7 @@ export default defineConfig({
   // Solid's build for Node renders once, and is not reactive.
   ssr: { resolve: { conditions: ["browser"] } },
   test: {
-    server: { deps: { inline: ["solid-js"] } },
+    server: { deps: { inline: ["solid-js", "@solidjs/signals"] } },
     name: "dashboard",
     root: import.meta.dirname,
     include: ["src/**/*.test.ts"],

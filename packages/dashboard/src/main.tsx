@@ -1,8 +1,8 @@
-import { Route, Router } from "@solidjs/router";
-import { createEffect, on } from "solid-js";
-import { render } from "solid-js/web";
+import { createRouter } from "@solidjs/router";
+import { render } from "@solidjs/web";
+import { createEffect, Errored } from "solid-js";
 import { Empty } from "./components/loaded.tsx";
-import { Frame } from "./layout/frame.tsx";
+import { Crashed, Frame } from "./layout/frame.tsx";
 import { Gate } from "./layout/gate.tsx";
 import { PageHead } from "./layout/page-head.tsx";
 import { ActivityPage } from "./pages/activity/activity.tsx";
@@ -43,31 +43,52 @@ import "./styles/charts.css";
 import "./styles/pipeline.css";
 
 // All pages are in one small script, so navigation still works when the network fails.
+const Router = createRouter({
+  scrollRestoration: true,
+  routes: [
+    { path: "/", component: OverviewPage },
+    {
+      component: EventsPage,
+      children: [
+        { path: "/events", component: RecordedTab },
+        { path: "/retrying", component: RetryingTab },
+        { path: "/dead-letters", component: DeadLettersTab },
+      ],
+    },
+    { path: "/events/:id", component: EventPage },
+    { path: "/types", component: TypesPage },
+    { path: "/search", component: SearchPage },
+    { path: "/dead-letters/:id", component: DeadLetterPage },
+    { path: "/subscribers", component: SubscribersPage },
+    { path: "/sweeper", component: SweeperPage },
+    { path: "/activity", component: ActivityPage },
+    { path: "/jobs/:id", component: JobPage },
+    { path: "/system", component: SystemPage },
+    { path: "/personal-data", component: ErasePage },
+    { path: "/sandbox", component: SandboxPage },
+    { path: "*", component: NotFound },
+  ],
+});
+
 function App() {
-  createEffect(on(() => settings.language, loadWords, { defer: true }));
+  createEffect(
+    () => settings.language,
+    (language) => void loadWords(language),
+    { defer: true },
+  );
   return (
-    <Gate>
-      <Router root={Frame} scrollRestoration>
-        <Route path="/" component={OverviewPage} />
-        <Route component={EventsPage}>
-          <Route path="/events" component={RecordedTab} />
-          <Route path="/retrying" component={RetryingTab} />
-          <Route path="/dead-letters" component={DeadLettersTab} />
-        </Route>
-        <Route path="/events/:id" component={EventPage} />
-        <Route path="/types" component={TypesPage} />
-        <Route path="/search" component={SearchPage} />
-        <Route path="/dead-letters/:id" component={DeadLetterPage} />
-        <Route path="/subscribers" component={SubscribersPage} />
-        <Route path="/sweeper" component={SweeperPage} />
-        <Route path="/activity" component={ActivityPage} />
-        <Route path="/jobs/:id" component={JobPage} />
-        <Route path="/system" component={SystemPage} />
-        <Route path="/personal-data" component={ErasePage} />
-        <Route path="/sandbox" component={SandboxPage} />
-        <Route path="*" component={NotFound} />
-      </Router>
-    </Gate>
+    // After an error that no boundary catches, Solid stops all updates. Old figures would look live.
+    <Errored
+      fallback={(error) => (
+        <main class="standalone">
+          <Crashed error={error()} />
+        </main>
+      )}
+    >
+      <Gate>
+        <Router>{(route) => <Frame>{route.children}</Frame>}</Router>
+      </Gate>
+    </Errored>
   );
 }
 
@@ -88,7 +109,7 @@ function NotFound() {
   );
 }
 
-await loadWords();
+await loadWords(settings.language);
 const root = document.querySelector("#todoke");
 if (root === null) throw new Error("index.html has no #todoke");
 render(() => <App />, root);

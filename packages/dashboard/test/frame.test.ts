@@ -3,7 +3,16 @@ import { buildFailure, buildSentRow, putFailures, putRows } from "@todoke/testin
 import type { Locator, Page } from "playwright-core";
 import { beforeAll, expect, test } from "vitest";
 import { act, appWithMailer, system, useSystem } from "./system.ts";
-import { confirm, heading, open, pauseClock, says, textOf, useBrowser } from "./visit.ts";
+import {
+  confirm,
+  heading,
+  open,
+  pauseClock,
+  says,
+  textOf,
+  updatesTo,
+  useBrowser,
+} from "./visit.ts";
 
 useSystem({ app: appWithMailer });
 useBrowser();
@@ -131,7 +140,7 @@ test.for([1_440, 1_024])("a toast is wide, central and off the buttons: %i", asy
 
 test("on a phone, More is marked on its pages, and has their most urgent badge", async () => {
   const page = await open("/types", { width: 390 });
-  const current = page.locator(".side nav [aria-current]:visible");
+  const current = page.locator(".side nav [aria-current]:not([aria-current=false]):visible");
   await says(current, "Types");
   for (const path of ["/sweeper", "/activity", "/system", "/sandbox", "/personal-data"]) {
     await page.goto(path);
@@ -165,4 +174,70 @@ test.for([
     expect(button.y + button.height / 2, path).toBeCloseTo(live.y + live.height / 2, 0);
     expect((await boxOf(head)).height, path).toBeLessThan(70);
   }
+});
+
+test("a place and a tab stay marked at each of their addresses", async () => {
+  const page = await open("/types");
+  const marked = () => page.locator("[aria-current=page]:not(tbody *)");
+  await page.locator(".side").getByRole("link", { name: "Events" }).click();
+  await says(marked(), /^Events Recorded[^A-Za-z]*$/);
+  await page.getByLabel("Type", { exact: true }).fill("order.placed");
+  await page.keyboard.press("Enter");
+  await page.waitForURL(/event_type/);
+  await says(marked(), /^Events Recorded[^A-Za-z]*$/);
+  await page.locator(".counts").getByRole("link", { name: "Dead letters" }).click();
+  await says(marked(), /^Events Dead letters[^A-Za-z]*$/);
+});
+
+test("an id is decoded once, also with a percent sign or a slash", async () => {
+  const id = "100%/a%2Fb 注文";
+  for (const path of ["/events", "/dead-letters"]) {
+    const page = await open(`${path}/${encodeURIComponent(id)}`);
+    expect(await textOf(heading(page))).toBe(id);
+  }
+});
+
+test("suggestions that arrive late keep the typed text", async () => {
+  const page = await open("/events");
+  const typed = Promise.withResolvers<void>();
+  await page.route("**/api/v1/event-types*", async (route) => {
+    await typed.promise;
+    await route.fulfill({ json: { event_types: ["order.placed"] } });
+  });
+  const field = page.locator(".list-type input");
+  await field.fill("order.pl");
+  typed.resolve();
+  await page.locator("datalist option").waitFor({ state: "attached" });
+  expect(await field.inputValue()).toBe("order.pl");
+});
+
+test("a slider follows the pointer before it is released", async () => {
+  const page = await open("/sandbox");
+  const slider = page.getByRole("slider").first();
+  await slider.hover();
+  await page.mouse.down();
+  await expect.poll(() => slider.getAttribute("aria-valuetext")).toBe("50%");
+  expect(await slider.inputValue()).toBe("0.5");
+});
+
+test("a cause of a newer API leaves the navigation usable", async () => {
+  const page = await open("/types");
+  const causes = ["from_a_newer_api", "dead_letters"].map((code) => ({
+    code,
+    severity: "critical",
+  }));
+  const json = { ...(await act("GET", "/overview")), causes };
+  await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
+  await updatesTo(page.locator(".side nav"), "needs attention");
+});
+
+test("a rendering error outside the page is shown, and does not freeze the dashboard", async () => {
+  const page = await open("/types");
+  // The page logs the error, which would fail this file.
+  await page.evaluate("console.error = () => {}");
+  const json = { ...(await act("GET", "/overview")), causes: null };
+  await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
+  await updatesTo(page.getByRole("main"), "This page has failed");
+  await page.unrouteAll();
+  await updatesTo(page.locator(".side"), "Overview");
 });

@@ -59,7 +59,7 @@ test("through two outages and their recovery, each open list agrees with its cou
         .poll(async () => {
           await page.clock.fastForward(20_000);
           await page.evaluate(`document.querySelector(".fresh button")?.click()`);
-          const tab = await textOf(tabs(page).locator("[aria-current]"));
+          const tab = await textOf(tabs(page).locator("[aria-current=page]"));
           const rows = await page.locator("tbody tr").count();
           return `${tab}: ${rows} rows, ${await currentRows(page).count()} current`;
         })
@@ -200,7 +200,7 @@ test("Back restores the rows and their selection, and a link does not", async ()
 
   await tabs(page).getByRole("link", { name: "Sent" }).click();
   await tabs(page).getByRole("link", { name: "Stopped" }).click();
-  await says(tabs(page).locator("[aria-current]"), "Stopped");
+  await says(tabs(page).locator("[aria-current=page]"), "Stopped");
   expect([await currentRows(page).count(), await selectionBar(page).count()]).toEqual([0, 0]);
 });
 

@@ -3,8 +3,7 @@
 //
 // Each poll reads the loaded pages from the top, and that answer is the only truth. A shown row
 // that it lacks is gone. A row of it that is not shown is new, and waits until `show` is called.
-import { batch, createSignal, onCleanup } from "solid-js";
-import { createStore, reconcile } from "solid-js/store";
+import { createSignal, createStore, onCleanup, reconcile } from "solid-js";
 import { restoreOrCreate } from "./cache.ts";
 import { createPolling, onRefresh, POLL_SECONDS } from "./live.ts";
 import type { Position } from "./position.ts";
@@ -133,10 +132,10 @@ export function createList<Item extends Record<IdField, string>, IdField extends
   }
 
   function update({ items, ...rest }: Partial<ListState<Item>> & { items: readonly Item[] }): void {
-    batch(() => {
+    setList((draft) => {
       // A row keeps its element, and so its focus.
-      setList("items", reconcile(items, { key: idField }));
-      setList({ ...rest, loaded: true, error: undefined });
+      reconcile(items, idField)(draft.items);
+      Object.assign(draft, rest, { loaded: true, error: undefined });
     });
   }
 
@@ -224,7 +223,10 @@ export function createList<Item extends Record<IdField, string>, IdField extends
   let lastRead = Promise.resolve();
   function enqueue(read: () => Promise<void>): Promise<void> {
     lastRead = lastRead.then(read).catch((error: unknown) => {
-      if (!controller.signal.aborted) setList({ error });
+      if (controller.signal.aborted) return;
+      setList((draft) => {
+        draft.error = error;
+      });
     });
     return lastRead;
   }

@@ -1,13 +1,13 @@
 import {
-  createComputed,
   createEffect,
   createMemo,
   createRoot,
   createSignal,
-  on,
+  createStore,
   onCleanup,
+  reconcile,
+  untrack,
 } from "solid-js";
-import { createStore, reconcile } from "solid-js/store";
 import { settings } from "../settings/settings.ts";
 import { restoreOrCreate } from "./cache.ts";
 import { reach, signedOut } from "./client.ts";
@@ -43,12 +43,19 @@ export function paused(): "off" | "hidden" | "dialog" | "selecting" | undefined 
 export const computePollSeconds = (rows = 0): number =>
   Math.max(POLL_SECONDS, rows / ROWS_PER_SECOND);
 
+const forgetters = new Set<() => void>();
+
 /** Reloads everything that is shown. */
-export const refresh = (): void => void setRefreshes((before) => before + 1);
+export function refresh(): void {
+  for (const forget of forgetters) forget();
+  setRefreshes((before) => before + 1);
+}
 
 /** Calls `forget` when the user reloads or acts. It runs before the polls of that reload. */
-export const onRefresh = (forget: () => void): void =>
-  createComputed(on(refreshes, forget, { defer: true }));
+export function onRefresh(forget: () => void): void {
+  forgetters.add(forget);
+  onCleanup(() => forgetters.delete(forget));
+}
 
 /** Polls faster for a while, so that the effect of an action appears quickly. */
 export function boostPolling(): void {
@@ -63,24 +70,21 @@ export function createPollingHold(
   reason: "dialog" | "selecting",
   when: () => boolean = () => true,
 ): void {
-  createEffect(() => {
-    if (!when()) return;
+  createEffect(when, (isHeld) => {
+    if (!isHeld) return;
     setHolds((before) => [...before, reason]);
-    onCleanup(() => {
-      const at = holds().indexOf(reason);
-      setHolds((before) => before.toSpliced(at, 1));
-    });
+    return () => setHolds((before) => before.toSpliced(before.indexOf(reason), 1));
   });
 }
 
 createRoot(() => {
   // Reload when the network is back or the user has signed in.
   createEffect(
-    on(
-      [reach.offline, signedOut],
-      ([isOffline, isSignedOut]) => isOffline || isSignedOut || refresh(),
-      { defer: true },
-    ),
+    () => !reach.offline() && !signedOut(),
+    (canAsk) => {
+      if (canAsk) refresh();
+    },
+    { defer: true },
   );
 });
 
@@ -108,7 +112,8 @@ export function createPolling(
       setEndedAt(undefined);
       while (isRunRequested) {
         isRunRequested = false;
-        await work();
+        // An effect can start the work, which reads the state of that moment.
+        await untrack(work);
       }
       working = undefined;
       setEndedAt(Date.now());
@@ -120,14 +125,19 @@ export function createPolling(
     if (paused() || everySeconds() === undefined) return undefined;
     return boosted() ? BOOSTED_SECONDS : everySeconds();
   });
-  createEffect(() => {
-    const [ended, wait] = [endedAt(), seconds()];
-    if (ended === undefined || wait === undefined) return;
-    const dueAt = ended + wait * slowdown() * 1_000;
-    const timer = setTimeout(run, Math.max(100, dueAt - Date.now()));
-    onCleanup(() => clearTimeout(timer));
-  });
-  createEffect(on(refreshes, () => void run()));
+  createEffect(
+    () => {
+      const [ended, wait] = [endedAt(), seconds()];
+      if (ended === undefined || wait === undefined) return undefined;
+      return ended + wait * slowdown() * 1_000;
+    },
+    (dueAt) => {
+      if (dueAt === undefined) return;
+      const timer = setTimeout(run, Math.max(100, dueAt - Date.now()));
+      return () => clearTimeout(timer);
+    },
+  );
+  createEffect(refreshes, () => void run());
   return run;
 }
 
@@ -166,23 +176,17 @@ export function createPolled<T extends object>(
   const [state, setState] = name === undefined ? create() : restoreOrCreate(name, create);
   const controller = new AbortController();
   onCleanup(() => controller.abort());
-  // Solid's setter types cannot be resolved for a generic T.
-  const take = (response: T) =>
-    setState(
-      reconcile({
-        data: response,
-        error: undefined,
-        asking: false,
-        at: Date.now(),
-      } as PollState<T>),
-    );
+  const change = (changes: Partial<PollState<T>>) =>
+    setState((draft) => void Object.assign(draft, changes));
+  const take = (data: T) =>
+    setState(reconcile({ data, error: undefined, asking: false, at: Date.now() }));
   const run = createPolling(
     async () => {
-      setState("asking", true);
+      change({ asking: true });
       try {
         take(await fetchData(controller.signal));
       } catch (error) {
-        if (!controller.signal.aborted) setState({ error, asking: false });
+        if (!controller.signal.aborted) change({ error, asking: false });
       }
     },
     {
@@ -208,6 +212,6 @@ export function createPolled<T extends object>(
     },
     ask: run,
     take,
-    forget: () => setState({ data: undefined, at: 0 }),
+    forget: () => change({ data: undefined, at: 0 }),
   };
 }

@@ -1,4 +1,4 @@
-import { createSignal, onCleanup, onMount } from "solid-js";
+import { createSignal, onCleanup, onSettled } from "solid-js";
 
 /** Each step costs read units. A forgotten tab must not read millions of rows. */
 export const STEPS_WITHOUT_ASKING = 100;
@@ -16,21 +16,23 @@ export function createSteps<StepResponse extends { readonly next_cursor?: string
   const [error, setError] = createSignal<unknown>();
   const controller = new AbortController();
   onCleanup(() => controller.abort());
+  let cursor: string | undefined;
 
   async function run(): Promise<void> {
     setState("running");
     setError(undefined);
     try {
       for (let count = 0; count < STEPS_WITHOUT_ASKING; count++) {
-        const response = await fetchStep(answers().at(-1)?.next_cursor, controller.signal);
+        const response = await fetchStep(cursor, controller.signal);
         setAnswers((before) => [...before, response]);
-        if (response.next_cursor === undefined) return void setState("done");
+        cursor = response.next_cursor;
+        if (cursor === undefined) return void setState("done");
       }
     } catch (thrown) {
       setError(thrown);
     }
     setState("paused");
   }
-  onMount(run);
+  onSettled(() => void run());
   return { answers, state, error, resume: () => void (state() === "paused" && run()) };
 }

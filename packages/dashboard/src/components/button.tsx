@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { Role } from "@todoke/operations/contract";
-import { createUniqueId, type JSX, Show } from "solid-js";
+import { createUniqueId, Show } from "solid-js";
 import { explainMissingAccess } from "../state/session.ts";
 import { t } from "../text/text.ts";
 import { Icon, type IconName } from "./icon.tsx";
@@ -34,16 +35,15 @@ export function Button(props: ButtonProps): JSX.Element {
     <>
       <button
         type="button"
-        class={`button button-${props.look ?? "plain"}`}
-        classList={{
-          "button-small": props.small === true,
-          "button-icon": props.children === undefined,
-        }}
+        class={[
+          `button button-${props.look ?? "plain"}`,
+          { "button-small": props.small === true, "button-icon": props.children === undefined },
+        ]}
         aria-disabled={disabledReason() === undefined ? undefined : "true"}
         aria-describedby={disabledReason() === undefined ? undefined : id}
         aria-label={props.label}
-        aria-expanded={props.expanded}
-        aria-busy={props.busy}
+        aria-expanded={props.expanded === undefined ? undefined : `${props.expanded}`}
+        aria-busy={props.busy === undefined ? undefined : `${props.busy}`}
         title={disabledReason() ?? props.label}
         onClick={() => disabledReason() === undefined && props.onPress()}
       >

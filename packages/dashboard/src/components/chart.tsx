@@ -1,4 +1,5 @@
-import { createMemo, createSignal, For, Index, type JSX, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { createMemo, createSignal, For, Show } from "solid-js";
 import { minute, moment, t } from "../text/text.ts";
 import { Button } from "./button.tsx";
 import { Panel } from "./panel.tsx";
@@ -154,17 +155,19 @@ function Plot(props: ChartProps): JSX.Element {
             </span>
           )}
         </For>
-        <Index each={props.times}>
+        <For each={props.times} keyed={false}>
           {(_, index) => (
             <div
-              class="bar"
+              class={[
+                "bar",
+                {
+                  "bar-pointed": pointed() === index,
+                  "bar-unfinished": isUnfinished(index, props),
+                },
+              ]}
               style={{ "--base": y(baseAt(index)) }}
-              classList={{
-                "bar-pointed": pointed() === index,
-                "bar-unfinished": isUnfinished(index, props),
-              }}
             >
-              <Index each={props.series}>
+              <For each={props.series} keyed={false}>
                 {(series) => (
                   <Show when={series().values[index]}>
                     {(value) => (
@@ -172,10 +175,10 @@ function Plot(props: ChartProps): JSX.Element {
                     )}
                   </Show>
                 )}
-              </Index>
+              </For>
             </div>
           )}
-        </Index>
+        </For>
         <For each={timeMarks()}>
           {(time) => (
             <span class="mark-x" style={{ "--at": x(time) }}>
@@ -209,14 +212,14 @@ function Legend(props: ChartProps & { pointed: number | undefined }): JSX.Elemen
   return (
     <figcaption class="line legend">
       <span class="legend-period">{period()}</span>
-      <Index each={props.series}>
+      <For each={props.series} keyed={false}>
         {(series) => (
           <span class="legend-item">
             <span class={`swatch ${toFillClass(series())}`} />
             {series().label} <strong>{formatValue(getShownValue(series()), props)}</strong>
           </span>
         )}
-      </Index>
+      </For>
     </figcaption>
   );
 }

@@ -1,4 +1,5 @@
-import { createSignal, type JSX, onCleanup, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { createSignal, onCleanup, Show } from "solid-js";
 import { now } from "../api/client.ts";
 import { type Cell, toCsv } from "../text/csv.ts";
 import { number, t } from "../text/text.ts";

@@ -1,16 +1,8 @@
 // What a page shows in place of its data: while it loads, when it is empty, or after an error.
+
+import type { JSX } from "@solidjs/web";
 import type { Role } from "@todoke/operations/contract";
-import {
-  createSignal,
-  createUniqueId,
-  For,
-  type JSX,
-  Match,
-  onCleanup,
-  onMount,
-  Show,
-  Switch,
-} from "solid-js";
+import { createSignal, createUniqueId, Match, onSettled, Repeat, Show, Switch } from "solid-js";
 import { Refused, reach, Unanswered } from "../api/client.ts";
 import { type Polled, refresh } from "../api/live.ts";
 import { me } from "../state/session.ts";
@@ -57,12 +49,10 @@ export function Empty(props: {
 export function Skeleton(props: { lines?: number }): JSX.Element {
   return (
     <div class="skeleton" role="status">
-      <span classList={{ unseen: !reach.slow() }}>
+      <span class={{ unseen: !reach.slow() }}>
         {reach.slow() ? t().common.slow : t().common.loading}
       </span>
-      <For each={Array.from({ length: props.lines ?? 3 })}>
-        {() => <span class="skeleton-line" />}
-      </For>
+      <Repeat count={props.lines ?? 3}>{() => <span class="skeleton-line" />}</Repeat>
     </div>
   );
 }
@@ -144,8 +134,10 @@ const [refreshErrors, setRefreshErrors] = createSignal<readonly string[]>([]);
  */
 function RefreshError(props: { error: unknown }): JSX.Element {
   const id = createUniqueId();
-  onMount(() => setRefreshErrors((ids) => [...ids, id]));
-  onCleanup(() => setRefreshErrors((ids) => ids.filter((other) => other !== id)));
+  onSettled(() => {
+    setRefreshErrors((ids) => [...ids, id]);
+    return () => setRefreshErrors((ids) => ids.filter((other) => other !== id));
+  });
   return (
     <Show when={refreshErrors()[0] === id}>
       <div class="refresh-error">
@@ -170,12 +162,10 @@ export function ListError(props: {
 }
 
 export function NotAllowed(props: { needs: Role | undefined }): JSX.Element {
-  const { roles } = t().common;
+  const nameOf = (role: Role = "viewer") => t().common.roles[role];
   return (
     <Empty kind="forbidden" title={t().common.notAllowed}>
-      <p>
-        {t().common.needsRole(roles[props.needs ?? "viewer"], roles[me.data?.role ?? "viewer"])}
-      </p>
+      <p>{t().common.needsRole(nameOf(props.needs), nameOf(me.data?.role))}</p>
     </Empty>
   );
 }

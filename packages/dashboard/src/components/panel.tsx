@@ -1,4 +1,5 @@
-import { children, createUniqueId, type JSX, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { children, createUniqueId, Show } from "solid-js";
 import { Icon } from "./icon.tsx";
 import { Pill, type Tone } from "./pill.tsx";
 
@@ -15,7 +16,7 @@ export function Panel(props: {
   // Resolved once: each read of a JSX property creates its components again.
   const actions = children(() => props.actions);
   return (
-    <section class="panel" classList={{ "panel-flush": props.flush === true }} aria-labelledby={id}>
+    <section class={["panel", { "panel-flush": props.flush === true }]} aria-labelledby={id}>
       <header class="line panel-head">
         <h2 id={id}>{props.title}</h2>
         <Show when={props.note}>

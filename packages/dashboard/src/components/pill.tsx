@@ -1,5 +1,5 @@
+import type { JSX } from "@solidjs/web";
 import type { Progress } from "@todoke/operations/contract";
-import type { JSX } from "solid-js";
 import { t } from "../text/text.ts";
 
 /** Each tone has its own shape, so that it can be recognised without colour. */

@@ -1,6 +1,6 @@
 // The look of each state of an event or a timer. Lists, counts, timelines and charts all take it
 // from here.
-import type { JSX } from "solid-js";
+import type { JSX } from "@solidjs/web";
 import { t } from "../text/text.ts";
 import { Pill, type Tone } from "./pill.tsx";
 

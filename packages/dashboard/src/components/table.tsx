@@ -1,4 +1,5 @@
-import { For, type JSX, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { For, Show } from "solid-js";
 import { t } from "../text/text.ts";
 import { Button } from "./button.tsx";
 
@@ -25,12 +26,12 @@ export function Table(props: {
     // biome-ignore lint/a11y/useSemanticElements: a fieldset is for controls
     // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, also by keyboard
     <div role="group" class="table-scroll" aria-label={props.label} tabindex="0">
-      <table classList={{ cards: props.cards ?? props.columns.length > 3 }} style={labels()}>
+      <table class={{ cards: props.cards ?? props.columns.length > 3 }} style={labels()}>
         <thead>
           <tr>
             <For each={props.columns}>
               {(name, index) => (
-                <th scope="col" classList={{ number: index() >= props.texts }}>
+                <th scope="col" class={{ number: index() >= props.texts }}>
                   {name}
                 </th>
               )}

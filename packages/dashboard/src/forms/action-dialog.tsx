@@ -1,6 +1,7 @@
 import { useBeforeLeave } from "@solidjs/router";
+import type { JSX } from "@solidjs/web";
 import type { Role } from "@todoke/operations/contract";
-import { createSignal, type JSX, onCleanup, Show } from "solid-js";
+import { createSignal, onSettled, Show } from "solid-js";
 import { Refused } from "../api/client.ts";
 import { boostPolling } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
@@ -69,8 +70,10 @@ export function ActionDialog(props: {
     askToLeave(() => event.retry(true));
   });
   const beforeUnload = (event: Event) => props.edited && event.preventDefault();
-  addEventListener("beforeunload", beforeUnload);
-  onCleanup(() => removeEventListener("beforeunload", beforeUnload));
+  onSettled(() => {
+    addEventListener("beforeunload", beforeUnload);
+    return () => removeEventListener("beforeunload", beforeUnload);
+  });
   const cancel = () => (props.edited ? askToLeave(props.onClose) : props.onClose());
 
   async function submit(): Promise<void> {

@@ -1,4 +1,5 @@
-import { createSignal, createUniqueId, type JSX, onCleanup, onMount, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { createSignal, createUniqueId, onSettled, Show } from "solid-js";
 import { createPollingHold } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { t } from "../text/text.ts";
@@ -37,14 +38,19 @@ export function Dialog(props: {
 }): JSX.Element {
   createPollingHold("dialog");
   const titleId = createUniqueId();
-  const previousFocus = document.activeElement;
   let dialog!: HTMLDialogElement;
   const [confirming, setConfirming] = createSignal<{ readonly leave: () => void }>();
-  onMount(() => dialog.showModal());
-  onCleanup(() => {
-    dialog.close();
-    const focusTarget = previousFocus?.isConnected ? previousFocus : document.querySelector("main");
-    if (focusTarget instanceof HTMLElement) focusTarget.focus({ preventScroll: true });
+  onSettled(() => {
+    // Not earlier: a dialog that this one replaces must first have given the focus back.
+    const previousFocus = document.activeElement;
+    dialog.showModal();
+    return () => {
+      dialog.close();
+      const focusTarget = previousFocus?.isConnected
+        ? previousFocus
+        : document.querySelector("main");
+      if (focusTarget instanceof HTMLElement) focusTarget.focus({ preventScroll: true });
+    };
   });
   const askToLeave: AskToLeave = (leave) => {
     if (props.locked) return;

@@ -1,4 +1,5 @@
-import { createSignal, createUniqueId, For, type JSX, onMount, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { createEffect, createSignal, createUniqueId, For, onSettled, Show } from "solid-js";
 
 interface Labelled {
   readonly label: string;
@@ -8,21 +9,38 @@ interface Labelled {
 
 /** A control with its label, and its hint or validation error. */
 function Field(
-  props: Labelled & { children: (id: string, describedBy: string | undefined) => JSX.Element },
+  props: Labelled & {
+    children: (id: string, describedBy: () => string | undefined) => JSX.Element;
+  },
 ): JSX.Element {
   const id = createUniqueId();
   const describedBy = () => (props.hint || props.wrong ? `${id}-hint` : undefined);
   return (
     <div class="field">
       <label for={id}>{props.label}</label>
-      {props.children(id, describedBy())}
+      {props.children(id, describedBy)}
       <Show when={describedBy()}>
-        <p id={`${id}-hint`} class="field-hint" classList={{ "field-wrong": !!props.wrong }}>
+        <p id={`${id}-hint`} class={["field-hint", { "field-wrong": !!props.wrong }]}>
           {props.wrong || props.hint}
         </p>
       </Show>
     </div>
   );
+}
+
+/**
+ * A `ref` that writes an input's value only when the value's sources change. Solid writes a `value`
+ * attribute again with each other attribute of the template. That would undo what the user has
+ * typed or dragged, and the caller does not know yet.
+ */
+function bindValue(value: () => string | number): (input: HTMLInputElement) => void {
+  let input!: HTMLInputElement;
+  createEffect(value, (current) => {
+    input.value = String(current);
+  });
+  return (element) => {
+    input = element;
+  };
 }
 
 export function TextField(
@@ -45,19 +63,18 @@ export function TextField(
       {(id, describedBy) => (
         <>
           <input
+            ref={bindValue(() => props.value)}
             id={id}
-            class="input"
-            classList={{ mono: props.mono === true }}
+            class={["input", { mono: props.mono === true }]}
             type={props.type ?? "text"}
-            value={props.value}
             min={props.most === undefined ? undefined : 1}
             max={props.most}
             placeholder={props.placeholder}
             autocomplete={props.type === "password" ? "current-password" : "off"}
             autofocus={props.autofocus}
-            spellcheck={false}
+            spellcheck="false"
             list={props.options ? `${id}-options` : undefined}
-            aria-describedby={describedBy}
+            aria-describedby={describedBy()}
             aria-invalid={props.wrong ? "true" : undefined}
             onInput={(event) => props.onInput?.(event.currentTarget.value)}
             onChange={(event) => props.onChange?.(event.currentTarget.value)}
@@ -86,21 +103,22 @@ export function TextArea(
     readonly autofocus?: boolean;
   },
 ): JSX.Element {
+  let textarea!: HTMLTextAreaElement;
+  // The caret starts at the end, and the focus would scroll a long text there.
+  onSettled(() => textarea.setSelectionRange(0, 0));
   return (
     <Field label={props.label} hint={props.hint} wrong={props.wrong}>
       {(id, describedBy) => (
         <textarea
-          // The caret starts at the end, and the focus would scroll a long text there.
-          ref={(element) => onMount(() => element.setSelectionRange(0, 0))}
+          ref={textarea}
           id={id}
-          class="input textarea"
-          classList={{ mono: props.mono === true }}
+          class={["input textarea", { mono: props.mono === true }]}
           rows={props.rows ?? 2}
           maxlength={props.most}
           autofocus={props.autofocus}
-          spellcheck={!props.mono}
+          spellcheck={props.mono ? "false" : "true"}
           placeholder={props.placeholder}
-          aria-describedby={describedBy}
+          aria-describedby={describedBy()}
           value={props.value}
           onInput={(event) => props.onInput(event.currentTarget.value)}
         />
@@ -122,7 +140,7 @@ export function Select<Value extends string | number>(props: Choice<Value>): JSX
         <select
           id={id}
           class="input select"
-          aria-describedby={describedBy}
+          aria-describedby={describedBy()}
           onChange={({ currentTarget }) => {
             const chosen = props.options[currentTarget.selectedIndex];
             if (chosen) props.onChange(chosen.value);
@@ -229,13 +247,13 @@ export function Slider(props: {
         <output for={id}>{text()}</output>
       </div>
       <input
+        ref={bindValue(() => props.value)}
         id={id}
         class="slider"
         type="range"
         min={0}
         max={props.most}
         step={props.step}
-        value={props.value}
         aria-valuetext={text()}
         aria-describedby={`${id}-hint`}
         onInput={(event) => setDragged(event.currentTarget.valueAsNumber)}

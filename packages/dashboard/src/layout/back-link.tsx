@@ -1,4 +1,4 @@
-import type { JSX } from "solid-js";
+import type { JSX } from "@solidjs/web";
 import { Icon } from "../components/icon.tsx";
 import { previousUrl } from "./frame.tsx";
 

@@ -1,4 +1,5 @@
-import { For, type JSX, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { For, Show } from "solid-js";
 import { readToken, storeToken } from "../api/client.ts";
 import { Button } from "../components/button.tsx";
 import { Dialog } from "../forms/dialog.tsx";

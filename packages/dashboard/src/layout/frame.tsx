@@ -1,14 +1,6 @@
 import { useBeforeLeave, useLocation, useNavigate } from "@solidjs/router";
-import {
-  createEffect,
-  createSignal,
-  ErrorBoundary,
-  For,
-  type JSX,
-  on,
-  onMount,
-  Show,
-} from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { createEffect, createSignal, Errored, For, onSettled, Show } from "solid-js";
 import { noteNavigation } from "../api/cache.ts";
 import { refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
@@ -38,14 +30,16 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
   // For Back and Forward, the router gives the distance in the history instead of a path.
   useBeforeLeave(({ to }) => noteNavigation(typeof to === "number" ? "history" : "link"));
   // A dialog belongs to the page that it was opened on.
-  createEffect(on(() => route.pathname, close, { defer: true }));
   createEffect(
-    on(
-      () => route.pathname + route.search,
-      (_, previous = "") => {
-        previousUrl = previous;
-      },
-    ),
+    () => route.pathname,
+    () => void close(),
+    { defer: true },
+  );
+  createEffect(
+    () => route.pathname + route.search,
+    (_, previous = "") => {
+      previousUrl = previous;
+    },
   );
   createShortcuts(
     {
@@ -81,11 +75,12 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
   );
   return (
     <div class="layout">
-      <a class="skip" href="#main">
+      {/* Without `aria-current`, the router would mark these two links as the current page. */}
+      <a class="skip" href="#main" aria-current="false">
         {t().frame.skip}
       </a>
       <header class="side">
-        <a class="brand" href="/">
+        <a class="brand" href="/" aria-current="false">
           <Logo />
           <span>
             Todoke <span lang="ja">届け</span>
@@ -100,7 +95,7 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
           <ul>
             <For each={shownPlaces()}>
               {(place, index) => (
-                <li classList={{ "in-more": index() >= PAGES_IN_PHONE_BAR }}>
+                <li class={{ "in-more": index() >= PAGES_IN_PHONE_BAR }}>
                   <PlaceLink place={place} />
                 </li>
               )}
@@ -116,9 +111,9 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
       <div class="page">
         <Banners />
         <main id="main" tabindex="-1">
-          <ErrorBoundary fallback={(error, reset) => <Crashed error={error} reset={reset} />}>
+          <Errored fallback={(error, reset) => <CrashedPage error={error()} reset={reset} />}>
             {props.children}
-          </ErrorBoundary>
+          </Errored>
         </main>
       </div>
       <Show when={openDialog() === "more"}>
@@ -218,18 +213,20 @@ function Foot(props: { onSettings: () => void; onShortcuts: () => void }): JSX.E
   );
 }
 
-/** Shows a rendering error instead of a blank page. */
-function Crashed(props: { error: unknown; reset: () => void }): JSX.Element {
+function CrashedPage(props: { error: unknown; reset: () => void }): JSX.Element {
   const route = useLocation();
   // Navigation clears the error, because other pages may work.
   createEffect(
-    on(
-      () => route.pathname,
-      () => props.reset(),
-      { defer: true },
-    ),
+    () => route.pathname,
+    () => props.reset(),
+    { defer: true },
   );
-  onMount(() => console.error(props.error));
+  return <Crashed error={props.error} />;
+}
+
+/** Shows a rendering error instead of a blank page. */
+export function Crashed(props: { error: unknown }): JSX.Element {
+  onSettled(() => console.error(props.error));
   return (
     <Empty
       kind="bad"

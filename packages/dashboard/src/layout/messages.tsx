@@ -1,5 +1,6 @@
 import { useLocation } from "@solidjs/router";
-import { For, type JSX, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { For, Show } from "solid-js";
 import { reach } from "../api/client.ts";
 import { refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
@@ -17,7 +18,12 @@ const toastIcons = { good: "check", warn: "warning", bad: "stop" } as const;
  */
 export function Toasts(): JSX.Element {
   return (
-    <section ref={keepOffControls} class="toasts" aria-label={t().frame.toasts} aria-live="polite">
+    <section
+      ref={keepOffControls()}
+      class="toasts"
+      aria-label={t().frame.toasts}
+      aria-live="polite"
+    >
       <For each={toasts()}>
         {(toast) => (
           <div class={`toast tone-${toast.tone}`}>

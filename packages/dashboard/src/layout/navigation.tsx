@@ -1,6 +1,7 @@
 import { useLocation, useNavigate } from "@solidjs/router";
+import type { JSX } from "@solidjs/web";
 import { causeTable } from "@todoke/operations/contract/causes";
-import { createEffect, createMemo, type JSX, on, Show } from "solid-js";
+import { createEffect, createMemo, Show } from "solid-js";
 import { Icon, type IconName } from "../components/icon.tsx";
 import { me, overview } from "../state/session.ts";
 import { t } from "../text/text.ts";
@@ -42,9 +43,10 @@ export function Search(): JSX.Element {
     path() === "/search" ? (new URLSearchParams(route.search).get("text") ?? "") : "",
   );
   createEffect(
-    on([path, searchedText], ([, text]) => {
+    () => [path(), searchedText()],
+    ([, text]) => {
       field.value = text;
-    }),
+    },
   );
   return (
     <search>
@@ -66,7 +68,7 @@ export function Search(): JSX.Element {
           aria-label={t().frame.searchFor}
           placeholder={t().frame.search}
           autocomplete="off"
-          spellcheck={false}
+          spellcheck="false"
         />
       </form>
     </search>
@@ -77,7 +79,8 @@ export function PlaceLink(props: { place: Place }): JSX.Element {
   const route = useLocation();
   const isCurrent = () => toPlacePath(route.pathname) === props.place.path;
   return (
-    <a class="place" href={props.place.path} aria-current={isCurrent() ? "page" : undefined}>
+    // Without "false", the router would take over `aria-current`. It knows only one address of a place.
+    <a class="place" href={props.place.path} aria-current={isCurrent() ? "page" : "false"}>
       <Icon name={props.place.id} />
       <span>{t().frame.places[props.place.id]}</span>
       <Badge places={[props.place]} />
@@ -115,6 +118,8 @@ function Badge(props: { places: readonly Place[] }): JSX.Element {
     overview.data?.causes.find(
       ({ code, severity }) =>
         severity !== "info" &&
+        // A newer API may have causes that this page does not know.
+        code in causeTable &&
         props.places.some(
           ({ path }) => path !== "/" && path === toPlacePath(causeTable[code].page),
         ),

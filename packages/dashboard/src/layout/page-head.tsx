@@ -1,4 +1,5 @@
-import { createEffect, type JSX, onMount, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { createEffect, onSettled, Show } from "solid-js";
 import { reach } from "../api/client.ts";
 import { paused, refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
@@ -18,11 +19,14 @@ export function PageHead(props: {
   actions?: JSX.Element;
 }): JSX.Element {
   let heading!: HTMLHeadingElement;
-  createEffect(() => {
-    document.title = [props.title, me.data?.component, "Todoke"].filter(Boolean).join(" – ");
-  });
+  createEffect(
+    () => [props.title, me.data?.component, "Todoke"].filter(Boolean).join(" – "),
+    (title) => {
+      document.title = title;
+    },
+  );
   // Screen readers do not notice navigation in a single-page app unless the focus moves.
-  onMount(() => {
+  onSettled(() => {
     const { activeElement } = document;
     if (activeElement === document.body || activeElement?.closest("nav, .search")) {
       heading.focus({ preventScroll: true });

@@ -1,7 +1,7 @@
 // Toasts float at the top of the page's column. They take no room in the layout, because rows and
 // buttons would move when a toast disappears. No fixed place is free of buttons on every page and
 // at every scroll position, so the place is measured.
-import { createEffect, onCleanup } from "solid-js";
+import { createEffect } from "solid-js";
 import { toasts } from "../state/toasts.ts";
 
 const BUTTONS = "button, .button";
@@ -10,10 +10,11 @@ const CONTROLS = `${BUTTONS}, input, select, textarea, summary, nav a, .banner, 
 const GAP_PIXELS = 8;
 
 /**
- * Sets `--top` of the toasts' element to the highest place where it covers no control, or on a full
- * page, no button. The element stays there until one comes under it.
+ * A `ref` that sets `--top` of the toasts' element to the highest place where it covers no control,
+ * or on a full page, no button. The element stays there until one comes under it.
  */
-export function keepOffControls(element: HTMLElement): void {
+export function keepOffControls(): (element: HTMLElement) => void {
+  let element!: HTMLElement;
   let top = GAP_PIXELS;
   function findFreeTop(selector: string): number | undefined {
     const { left, right, height } = element.getBoundingClientRect();
@@ -29,8 +30,8 @@ export function keepOffControls(element: HTMLElement): void {
     top = findFreeTop(CONTROLS) ?? findFreeTop(BUTTONS) ?? GAP_PIXELS;
     element.style.setProperty("--top", `${top}px`);
   }
-  createEffect(() => {
-    if (toasts().length === 0) {
+  createEffect(toasts, ({ length }) => {
+    if (length === 0) {
       top = GAP_PIXELS;
       return;
     }
@@ -41,9 +42,12 @@ export function keepOffControls(element: HTMLElement): void {
     for (const type of ["scroll", "resize"]) {
       addEventListener(type, place, { passive: true, signal: listening.signal });
     }
-    onCleanup(() => {
+    return () => {
       observer.disconnect();
       listening.abort();
-    });
+    };
   });
+  return (toastList) => {
+    element = toastList;
+  };
 }

@@ -1,4 +1,5 @@
-import { type JSX, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { Show } from "solid-js";
 import { aheadMilliseconds, now } from "../api/client.ts";
 import type { ListState } from "../api/list.ts";
 import { refresh } from "../api/live.ts";

@@ -1,4 +1,5 @@
-import { For, type JSX, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { For, Show } from "solid-js";
 import { formatCountName, type State, stateTones } from "../components/states.tsx";
 import { countText, t } from "../text/text.ts";
 import type { TabCount } from "./tab-counts.ts";
@@ -6,7 +7,7 @@ import type { TabCount } from "./tab-counts.ts";
 /** A count that is not known is never shown as 0. */
 export function CountValue(props: { count: TabCount | undefined }): JSX.Element {
   return (
-    <strong class="count-value" classList={{ "count-none": !props.count?.count }}>
+    <strong class={["count-value", { "count-none": !props.count?.count }]}>
       <Show when={props.count} fallback={t().common.none}>
         {(count) => (
           <>
@@ -31,7 +32,8 @@ export function CountLink(props: {
     <a
       href={props.href}
       class={`tone-${props.count?.count ? stateTones[props.state] : "idle"}`}
-      aria-current={props.isCurrent ? "page" : undefined}
+      // Without "false", the router would take over `aria-current`. It knows only one address of a tab.
+      aria-current={props.isCurrent ? "page" : "false"}
     >
       <span>{formatCountName(props.state)}</span> <CountValue count={props.count} />
       <Show when={props.caption}>{(caption) => <small> {caption()}</small>}</Show>

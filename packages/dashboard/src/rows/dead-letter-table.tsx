@@ -1,3 +1,4 @@
+import type { JSX } from "@solidjs/web";
 import { describeEarlierAttempt, type EarlierAttempt } from "@todoke/i18n/format/earlier-attempt";
 import {
   type Advised,
@@ -6,7 +7,7 @@ import {
   isMissed,
 } from "@todoke/i18n/format/reasons";
 import type { DeadLetter, DeadLetterGroup } from "@todoke/operations/contract";
-import { For, type JSX, Show } from "solid-js";
+import { For, Show } from "solid-js";
 import { Pill, type Tone } from "../components/pill.tsx";
 import { stateTones } from "../components/states.tsx";
 import { Id, Moment, WithCode } from "../components/values.tsx";
@@ -144,7 +145,7 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
     return Boolean(groupError && props.letter.detail?.startsWith(groupError.replace(/…$/, "")));
   }
   return (
-    <tr classList={{ selected: isSelected(), gone: isGone() }} data-row={id()}>
+    <tr class={{ selected: isSelected(), gone: isGone() }} data-row={id()}>
       <td class="cell-check">
         <Show when={props.onSelect}>
           <Tick

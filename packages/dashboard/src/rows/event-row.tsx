@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { Event, EventState } from "@todoke/operations/contract";
-import { For, type JSX, Show } from "solid-js";
+import { For, Show } from "solid-js";
 import { Pill } from "../components/pill.tsx";
 import { StatePill } from "../components/states.tsx";
 import { EventLink, Moment } from "../components/values.tsx";
@@ -39,8 +40,7 @@ export function EventRow(
   return (
     <tr
       data-row={props.event.event_id}
-      class="event"
-      classList={{ selected: props.selected, gone: props.gone }}
+      class={["event", { selected: props.selected, gone: props.gone }]}
       onFocusIn={() => props.onFocus?.()}
     >
       <td class="cell-check">

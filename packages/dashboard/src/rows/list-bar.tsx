@@ -1,4 +1,5 @@
-import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { createMemo, createSignal, For, Show } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
@@ -44,7 +45,7 @@ export function ListBar(
   const values = () =>
     [props.filter.event_type, formatPeriod(props.filter), ...props.values].filter(Boolean);
   return (
-    <section class="list-bar" classList={{ folded: !isOpen() }} aria-label={words().label}>
+    <section class={["list-bar", { folded: !isOpen() }]} aria-label={words().label}>
       <div class="list-fold">
         <Button small icon="next" expanded={isOpen()} onPress={() => setOpen(!isOpen())}>
           {words().label}

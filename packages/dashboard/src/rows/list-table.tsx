@@ -1,4 +1,5 @@
-import { children, createMemo, For, type JSX } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { children, createMemo, For } from "solid-js";
 import { Empty } from "../components/loaded.tsx";
 import { t } from "../text/text.ts";
 

@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { RetryingEvent } from "@todoke/operations/contract";
-import { For, type JSX, Show } from "solid-js";
+import { For, Show } from "solid-js";
 import { now } from "../api/client.ts";
 import { Pill } from "../components/pill.tsx";
 import { StatePill } from "../components/states.tsx";
@@ -63,7 +64,7 @@ export function RetryingTable(props: {
 function Row(props: { event: RetryingEvent; gone: boolean; isErrorShown: boolean }): JSX.Element {
   const words = () => t().retrying;
   return (
-    <tr classList={{ gone: props.gone }} data-row={props.event.id}>
+    <tr class={{ gone: props.gone }} data-row={props.event.id}>
       <td class="cell-check" />
       <td class="cell-state">
         <Show when={!props.gone} fallback={<Pill tone="idle">{t().events.outOfDate}</Pill>}>

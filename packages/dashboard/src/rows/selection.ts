@@ -1,6 +1,6 @@
 // The rows that the user has ticked in a list. Only a row that is shown, and is not gone, can be
 // selected. Back and Forward restore a selection together with its rows.
-import { createComputed, createMemo, createSignal, on } from "solid-js";
+import { createEffect, createMemo, createSignal } from "solid-js";
 import { restoreOrCreate } from "../api/cache.ts";
 import type { List } from "../api/list.ts";
 import { createPollingHold } from "../api/live.ts";
@@ -20,30 +20,32 @@ export interface Selection {
 
 const NONE: ReadonlySet<string> = new Set();
 
+type Ticked = ReadonlySet<string> | "all matching";
+
+const pickSelected = (ticked: Ticked, selectable: ReadonlySet<string>): ReadonlySet<string> =>
+  ticked === "all matching" ? selectable : ticked.intersection(selectable);
+
 /** Polling pauses while a row is selected. */
 export function createSelection(rows: Pick<List<unknown>, "name" | "currentIds">): Selection {
   const [ticked, setTicked] = restoreOrCreate(`selection ${rows.name}`, () =>
-    createSignal<ReadonlySet<string> | "all matching">(NONE),
+    createSignal<Ticked>(NONE),
   );
   const selectable = createMemo(() => new Set(rows.currentIds()));
-  const ids = createMemo(() => {
-    const tickedIds = ticked();
-    return tickedIds === "all matching" ? selectable() : tickedIds.intersection(selectable());
-  });
+  const ids = createMemo(() => pickSelected(ticked(), selectable()));
   // A row that has left the list must not come back ticked, for example in the next outage.
-  createComputed(
-    on(selectable, ({ size }) => {
-      if (ticked() !== "all matching" || size === 0) setTicked(ids());
-    }),
-  );
+  createEffect(selectable, (current) => {
+    setTicked((before) =>
+      before === "all matching" && current.size > 0 ? before : pickSelected(before, current),
+    );
+  });
   createPollingHold("selecting", () => ids().size > 0);
   return {
     ids,
     areAllLoaded: () => ids().size > 0 && ids().size === selectable().size,
     isAllMatching: () => ticked() === "all matching",
     toggle: (id) =>
-      setTicked(
-        ids()
+      setTicked((before) =>
+        pickSelected(before, selectable())
           .symmetricDifference(new Set([id]))
           .intersection(selectable()),
       ),

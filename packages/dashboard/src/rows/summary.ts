@@ -1,6 +1,6 @@
 // Polls the counts of the inbox, and reads them again when a list or the overview disagrees.
 import type { EventSummary } from "@todoke/operations/contract";
-import { createEffect, createSignal, on } from "solid-js";
+import { createEffect, createSignal, untrack } from "solid-js";
 import { api, sendRequest, withAbortSignal } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";
 import { overview } from "../state/session.ts";
@@ -9,7 +9,9 @@ const [listedTotal, setListedTotal] = createSignal<number>();
 
 /** For a list of inbox rows. When its total changes, the summary is read again. */
 export function recountInbox(total: () => number | undefined): void {
-  createEffect(() => total() === undefined || setListedTotal(total()));
+  createEffect(total, (count) => {
+    if (count !== undefined) setListedTotal(count);
+  });
 }
 
 /** @returns an accessor for the last response, which gives undefined after an error */
@@ -19,8 +21,10 @@ export function pollSummary(everySeconds: number): () => EventSummary | undefine
     (signal) => sendRequest(api["event-summary"].$get({}, withAbortSignal(signal))),
     everySeconds,
   );
-  const recount = () => summary.data?.inbox?.exact && void summary.ask();
-  createEffect(on(listedTotal, recount, { defer: true }));
+  function recount(): void {
+    if (summary.data?.inbox?.exact) void summary.ask();
+  }
+  createEffect(listedTotal, () => untrack(recount), { defer: true });
   // The overview is polled more often, so it is the first to notice that the backlog has changed.
   function isBacklogOutdated(): boolean {
     const [backlog, unsent] = [overview.data?.backlog, summary.data?.inbox?.unsent];
@@ -35,11 +39,12 @@ export function pollSummary(everySeconds: number): () => EventSummary | undefine
     summary.data?.inbox?.recorded.count === 0 &&
     Boolean(overview.data?.pipeline.recorded_per_minute);
   createEffect(
-    on(
-      () => overview.at,
-      () => (isBacklogOutdated() || missesFirstEvents()) && recount(),
-      { defer: true },
-    ),
+    () => overview.at,
+    () =>
+      untrack(() => {
+        if (isBacklogOutdated() || missesFirstEvents()) recount();
+      }),
+    { defer: true },
   );
   return () => (summary.error ? undefined : summary.data);
 }

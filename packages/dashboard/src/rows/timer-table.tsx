@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { Timer } from "@todoke/operations/contract";
-import { Index, type JSX, Show } from "solid-js";
+import { For, Show } from "solid-js";
 import { StatePill } from "../components/states.tsx";
 import { Table } from "../components/table.tsx";
 import { EventLink, Id, Moment } from "../components/values.tsx";
@@ -17,7 +18,7 @@ export function TimerTable(props: { timers: readonly Timer[]; withSetter?: boole
   ];
   return (
     <Table label={words().title} columns={columns()} texts={columns().length}>
-      <Index each={props.timers}>
+      <For each={props.timers} keyed={false}>
         {(timer) => (
           <tr>
             <th scope="row">
@@ -46,7 +47,7 @@ export function TimerTable(props: { timers: readonly Timer[]; withSetter?: boole
             </Show>
           </tr>
         )}
-      </Index>
+      </For>
     </Table>
   );
 }

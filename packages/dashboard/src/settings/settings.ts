@@ -1,4 +1,4 @@
-import { createStore } from "solid-js/store";
+import { createStore } from "solid-js";
 
 const themes = ["system", "light", "dark"] as const;
 const languages = ["en", "ja"] as const;
@@ -24,16 +24,18 @@ const [settings, setSettings] = createStore<Settings>(readSettings());
 export { settings };
 
 export function updateSettings(change: Partial<Settings>): void {
-  setSettings(change);
+  // The store has the change only after Solid's next flush.
+  const changed = { ...settings, ...change };
+  setSettings((draft) => void Object.assign(draft, change));
   try {
-    localStorage.setItem(KEY, JSON.stringify(settings));
+    localStorage.setItem(KEY, JSON.stringify(changed));
   } catch {
     // Storage is blocked. The setting lasts until the page is closed.
   }
   // public/before-paint.js does the same when the page loads.
   const { dataset } = document.documentElement;
-  if (settings.theme === "system") delete dataset.theme;
-  else dataset.theme = settings.theme;
+  if (changed.theme === "system") delete dataset.theme;
+  else dataset.theme = changed.theme;
 }
 
 /** An invalid setting falls back to its default without affecting the others. */

@@ -1,4 +1,4 @@
-import { createSignal, onCleanup } from "solid-js";
+import { createSignal, onSettled } from "solid-js";
 import { settings } from "../settings/settings.ts";
 import { t } from "../text/text.ts";
 
@@ -19,10 +19,11 @@ export { shortcuts };
 
 /** Registers shortcuts until the calling component is removed. */
 export function createShortcuts(...added: readonly Shortcut[]): void {
-  setShortcuts((previous) => [...previous, ...added]);
-  onCleanup(() =>
-    setShortcuts((previous) => previous.filter((shortcut) => !added.includes(shortcut))),
-  );
+  onSettled(() => {
+    setShortcuts((previous) => [...previous, ...added]);
+    return () =>
+      setShortcuts((previous) => previous.filter((shortcut) => !added.includes(shortcut)));
+  });
 }
 
 let firstKey: { readonly key: string; readonly at: number } | undefined;

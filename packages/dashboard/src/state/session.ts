@@ -1,13 +1,5 @@
 import type { Me, Role } from "@todoke/operations/contract";
-import {
-  createComputed,
-  createEffect,
-  createMemo,
-  createRoot,
-  createSignal,
-  on,
-  onCleanup,
-} from "solid-js";
+import { createEffect, createMemo, createRoot, createSignal, onSettled } from "solid-js";
 import { clearCache } from "../api/cache.ts";
 import { api, type SignedOut, sendRequest, signedOut, withAbortSignal } from "../api/client.ts";
 import { createPolled, POLL_SECONDS } from "../api/live.ts";
@@ -21,8 +13,9 @@ const [followers, setFollowers] = createSignal(0);
  * Why the user must sign in. After a sign-in it stays set until `GET /me` has answered, because the
  * open page may belong to another user.
  */
-const [signInReason, setSignInReason] = createSignal<SignedOut>();
-createRoot(() => createComputed(on(signedOut, (reason) => reason && setSignInReason(reason))));
+const [signInReason, setSignInReason] = createRoot(() =>
+  createSignal<SignedOut | undefined>((previous) => signedOut() ?? previous),
+);
 /** The name or the role is not the one with which this page has loaded its data. */
 const [hasUserChanged, setUserChanged] = createSignal(false);
 
@@ -63,8 +56,10 @@ export function forgetResponses(): void {
  * polled as often as a list.
  */
 export function followOverview(): void {
-  setFollowers((count) => count + 1);
-  onCleanup(() => setFollowers((count) => count - 1));
+  onSettled(() => {
+    setFollowers((count) => count + 1);
+    return () => setFollowers((count) => count - 1);
+  });
 }
 
 /**
@@ -72,7 +67,9 @@ export function followOverview(): void {
  * list. So the overview is requested again when the list's total changes.
  */
 export function recountTabs(total: () => number | undefined): void {
-  createEffect(on(createMemo(total), (count) => count === undefined || void overview.ask()));
+  createEffect(createMemo(total), (count) => {
+    if (count !== undefined) void overview.ask();
+  });
 }
 
 const ROLE_ORDER: readonly Role[] = ["viewer", "operator", "admin"];

@@ -14,7 +14,7 @@ beforeAll(async () => {
 
 const setLanguage = (language: "en" | "ja") => {
   settings.updateSettings({ language, zone: "tokyo" });
-  return text.loadWords();
+  return text.loadWords(language);
 };
 
 test("a duration shows its two largest units", async () => {

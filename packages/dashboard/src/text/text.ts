@@ -15,8 +15,7 @@ const files: Readonly<Record<Language, () => Promise<{ readonly words: Words }>>
 const [shown, setShown] = createSignal<{ readonly language: Language; readonly words: Words }>();
 
 /** Loads the texts of the chosen language, then switches the page to it. */
-export async function loadWords(): Promise<void> {
-  const { language } = settings;
+export async function loadWords(language: Language): Promise<void> {
   const { words } = await files[language]();
   // The user chose another language while this one was loading.
   if (settings.language !== language) return;

@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { AuditEntry } from "@todoke/operations/contract";
-import { For, type JSX, Show } from "solid-js";
+import { For, Show } from "solid-js";
 import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createList } from "../../api/list.ts";
 import { computePollSeconds } from "../../api/live.ts";

@@ -1,15 +1,7 @@
 import { useParams } from "@solidjs/router";
+import type { JSX } from "@solidjs/web";
 import type { Job, JobBody, JobResult, JobResultPage } from "@todoke/operations/contract";
-import {
-  createEffect,
-  createMemo,
-  createSignal,
-  For,
-  type JSX,
-  on,
-  onCleanup,
-  Show,
-} from "solid-js";
+import { createEffect, createMemo, createSignal, For, onSettled, Show } from "solid-js";
 import { api, Refused, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { boostPolling, computePollSeconds, createPolled } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
@@ -276,10 +268,10 @@ export function JobsUnderWay(props: {
     return related.filter((job) => isOpen(job) || job === last);
   });
   const figures = createMemo(() => shown().map(formatOutcomes).join());
-  createEffect(on(figures, () => props.onProgress?.(), { defer: true }));
+  createEffect(figures, () => void props.onProgress?.(), { defer: true });
   return (
     <Show when={shown().length > 0}>
-      <ul ref={reportHeight} class="panel jobs" aria-label={t().jobs.title}>
+      <ul ref={reportHeight()} class="panel jobs" aria-label={t().jobs.title}>
         <For each={shown()}>
           {(job) => (
             <li class="line row job-row">
@@ -303,16 +295,22 @@ export function JobsUnderWay(props: {
 }
 
 /** The jobs stay at the top of the window, so a list's heading and button must stay below them. */
-function reportHeight(element: HTMLElement): void {
+function reportHeight(): (element: HTMLElement) => void {
   const { style } = document.documentElement;
-  const observer = new ResizeObserver(() =>
-    style.setProperty("--jobs-height", `${element.offsetHeight}px`),
-  );
-  observer.observe(element);
-  onCleanup(() => {
-    observer.disconnect();
-    style.removeProperty("--jobs-height");
+  let element!: HTMLElement;
+  onSettled(() => {
+    const observer = new ResizeObserver(() =>
+      style.setProperty("--jobs-height", `${element.offsetHeight}px`),
+    );
+    observer.observe(element);
+    return () => {
+      observer.disconnect();
+      style.removeProperty("--jobs-height");
+    };
   });
+  return (jobList) => {
+    element = jobList;
+  };
 }
 
 const RESULTS_PER_PAGE = 1_000;
@@ -329,7 +327,7 @@ export function JobPage(): JSX.Element {
 }
 
 function JobResults(props: { id: string }): JSX.Element {
-  const job_id = props.id; // Constant: another value creates the component again.
+  const job_id = encodeURIComponent(props.id); // Constant: another value creates the component again.
   const load = (cursor: string | undefined, signal: AbortSignal, limit = RESULTS_PER_PAGE) =>
     sendRequest(
       api.jobs[":job_id"].results.$get(

@@ -1,6 +1,7 @@
 // How the dialogs "Send again" and "Repeat handler" show the preview of a job: the times and types,
 // the forecast of what the job would do, and the warnings.
-import { For, type JSX, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { For, Show } from "solid-js";
 import { Button } from "../../components/button.tsx";
 import { ProblemNote } from "../../components/loaded.tsx";
 import { Checkbox, TextField } from "../../forms/fields.tsx";

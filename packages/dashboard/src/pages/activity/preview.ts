@@ -2,7 +2,7 @@
 // that says what a job would do with them.
 
 import type { Event, EventFilter, JobPreview, JobPreviewBody } from "@todoke/operations/contract";
-import { createMemo, createSignal } from "solid-js";
+import { createMemo, createSignal, untrack } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";
 import { DAY_MILLISECONDS } from "../../text/durations.ts";
@@ -45,8 +45,10 @@ export type Times = Readonly<Record<"from" | "to", string>>;
  * @param ticked which types are ticked at the start
  */
 export function createRange(ticked: "all" | "none", initialTimes?: Times) {
-  const openedAt = now();
-  const yesterday = toDateTimeField(new Date(openedAt - DAY_MILLISECONDS).toISOString());
+  const openedAt = untrack(now);
+  const yesterday = untrack(() =>
+    toDateTimeField(new Date(openedAt - DAY_MILLISECONDS).toISOString()),
+  );
   const [times, setTimes] = createSignal(initialTimes ?? { from: yesterday, to: "" });
   // The types that the user has switched from their state at the start.
   const [toggled, setToggled] = createSignal(new Set<string>());
@@ -54,7 +56,8 @@ export function createRange(ticked: "all" | "none", initialTimes?: Times) {
     times,
     setTimes,
     hasType: (type: string) => toggled().has(type) === (ticked === "none"),
-    toggleType: (type: string) => setToggled(toggled().symmetricDifference(new Set([type]))),
+    toggleType: (type: string) =>
+      setToggled((before) => before.symmetricDifference(new Set([type]))),
     filter() {
       // A field has no seconds, and "to 23:59" must not leave out the last minute of the day.
       const end = (Date.parse(parseDateTimeField(times().to) ?? "") || openedAt) + 59_999;

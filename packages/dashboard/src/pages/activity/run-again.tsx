@@ -1,6 +1,8 @@
 // "Repeat handler": one subscriber's handler runs once more for notifications that it has handled.
+
+import type { JSX } from "@solidjs/web";
 import type { JobPreviewBody } from "@todoke/operations/contract";
-import { createMemo, createSignal, type JSX, Show } from "solid-js";
+import { createMemo, createSignal, Show, untrack } from "solid-js";
 import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";
 import { ProblemNote } from "../../components/loaded.tsx";
@@ -30,12 +32,14 @@ export function RunAgainDialog(
 ): JSX.Element {
   const words = () => t().runAgain;
   // Not reactive: the selection must not change while the admin reads the dialog.
-  const { event, subscriber: fixedSubscriber } = props;
+  const { event, events, total, times, fixedSubscriber } = untrack(() => {
+    const { event, times, subscriber: fixedSubscriber } = props;
+    const events = event ? { event_ids: [event.event_id] } : props.events;
+    return { event, events, total: events && props.total, times, fixedSubscriber };
+  });
   // No type is ticked at first. Otherwise the dialog would open with a whole day of handled events
   // selected, such as mails that were already delivered.
-  const range = createRange("none", props.times);
-  const events = event ? { event_ids: [event.event_id] } : props.events;
-  const total = events && props.total;
+  const range = createRange("none", times);
   const confirmed = toConfirmedTotal(total);
   const mayBeSeveral = !event && total?.count !== 1;
   const [rate, setRate] = createSignal<Rate>(10);

@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { JobBody, JobPreview, JobPreviewBody } from "@todoke/operations/contract";
-import { createMemo, createSignal, type JSX, Show } from "solid-js";
+import { createMemo, createSignal, Show, untrack } from "solid-js";
 import { api, sendRequest } from "../../api/client.ts";
 import { Button } from "../../components/button.tsx";
 import { Id } from "../../components/values.tsx";
@@ -73,15 +74,20 @@ function SendForm(
 ): JSX.Element {
   const words = () => t().sendAgain;
   // Not reactive: the selection must not change while the operator reads the dialog.
-  const { event, events, letters, subscriber, total, range } = props;
-  const name = event?.event_id ?? props.name;
+  const { event, events, letters, subscriber, total, name } = untrack(() => {
+    const { event, events, letters, subscriber, total } = props;
+    return { event, events, letters, subscriber, total, name: event?.event_id ?? props.name };
+  });
+  const { range } = props;
   const exactTotal = toExactCount(total);
   const [isOnlyUndelivered, setOnlyUndelivered] = createSignal(!!letters);
   const [recipients, setRecipients] = createSignal<JobPreview["recipients"]>();
   const [chosenRecipient, setChosenRecipient] = createSignal(subscriber);
   // The operator's consent to publish an event again that is already sent.
   const [force, setForce] = createSignal(false);
-  const [isEventUnsent, setEventUnsent] = createSignal((event?.state ?? "sent") !== "sent");
+  const [isEventUnsent, setEventUnsent] = createSignal(
+    untrack(() => event?.state ?? "sent") !== "sent",
+  );
   const [chosenRate, setRate] = createSignal<Rate>();
   const rate = () => chosenRate() ?? (isOnlyUndelivered() ? 50 : 10);
 

@@ -1,7 +1,9 @@
 // The buttons and dialogs that start a job on dead letters or undelivered notifications: redrive,
 // resend, discard and restore.
+
+import type { JSX } from "@solidjs/web";
 import type { DeadLetter, JobBody } from "@todoke/operations/contract";
-import { createSignal, type JSX, Show } from "solid-js";
+import { createSignal, Show, untrack } from "solid-js";
 import { Button, type ButtonProps } from "../../components/button.tsx";
 import { Id } from "../../components/values.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
@@ -82,16 +84,11 @@ const isSendAction = (action: Request["action"]) =>
 
 function JobDialog(props: Props & { action: Request["action"]; onClose: () => void }): JSX.Element {
   // Not reactive, so that the number does not change while the operator reads it.
-  const {
-    action,
-    filter: letters,
-    count,
-    countedAt,
-    causes = [],
-    name,
-    onStarted,
-    onClose,
-  } = props;
+  const { action, letters, count, countedAt, causes, name } = untrack(() => {
+    const { action, filter: letters, count, countedAt, causes = [], name } = props;
+    return { action, letters, count, countedAt, causes, name };
+  });
+  const { onStarted, onClose } = props;
   if (action === "undelivered.resend") {
     const total = { count, read_at: countedAt };
     return (
@@ -105,9 +102,9 @@ function JobDialog(props: Props & { action: Request["action"]; onClose: () => vo
     );
   }
   const [rate, setRate] = createSignal<Rate>(isSendAction(action) ? 50 : 200);
-  const words = t().deadLetters;
+  const words = untrack(t).deadLetters;
   const { body, bodyForOne } = words.dialogs[action];
-  const title = formatAction(action, props);
+  const title = untrack(() => formatAction(action, props));
   const phrase = props.hidesCount ? "discard" : `discard ${count}`;
   const isDiscard = action === "dead_letters.discard";
   return (
@@ -156,7 +153,7 @@ const hasRowsInPostgres = ({ reason, error_case }: Cause): boolean =>
  */
 function PostgresWarning(props: { isLikely: boolean }): JSX.Element {
   return (
-    <details class="postgres-warning" classList={{ caution: props.isLikely }} open={props.isLikely}>
+    <details class={["postgres-warning", { caution: props.isLikely }]} open={props.isLikely}>
       <summary>{t().deadLetters.rowsMayBeWritten}</summary>
       <p>{t().deadLetters.rowsMayBeWrittenBody}</p>
     </details>

@@ -1,6 +1,8 @@
 // Importing the main entry of `diff` would add all its other kinds of comparison to the bundle.
+
+import type { JSX } from "@solidjs/web";
 import { diffArrays } from "diff/lib/diff/array.js";
-import { createMemo, For, type JSX, Show } from "solid-js";
+import { createMemo, For, Show } from "solid-js";
 import { toReadableBody } from "../../text/message-body.ts";
 import { t } from "../../text/text.ts";
 

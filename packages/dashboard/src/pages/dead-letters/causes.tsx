@@ -1,6 +1,7 @@
+import type { JSX } from "@solidjs/web";
 import { describeGroupStanding, isMissed, lacksNotification } from "@todoke/i18n/format/reasons";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
-import { createSignal, For, type JSX, Show } from "solid-js";
+import { createSignal, For, Show } from "solid-js";
 import { Panel } from "../../components/panel.tsx";
 import { Pill } from "../../components/pill.tsx";
 import { stateTones } from "../../components/states.tsx";

@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { BodyCheck, DeadLetterDetail } from "@todoke/operations/contract";
-import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
+import { createMemo, createSignal, For, Show, untrack } from "solid-js";
 import { api, sendRequest } from "../../api/client.ts";
 import { Button } from "../../components/button.tsx";
 import { ProblemNote } from "../../components/loaded.tsx";
@@ -36,16 +37,17 @@ function findWarning({ events }: CheckedBody): string | undefined {
  */
 export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void }): JSX.Element {
   const words = () => t().deadLetters;
-  const { message_id, revision, body: stored = "" } = props.of;
+  // Read once: the correction is for the revision that the operator has opened.
+  const { message_id, revision, body: stored = "" } = untrack(() => ({ ...props.of }));
   const param = { message_id: encodeURIComponent(message_id) };
 
   // In a body from SNS, the operator edits either the payload or the whole envelope.
   const [isWhole, setWhole] = createSignal(false);
   const [editable, setEditable] = createSignal(toEditableBody(stored, "payload"));
-  const [text, setText] = createSignal(editable().text);
+  const [text, setText] = createSignal(untrack(editable).text);
   const body = createMemo(() => editable().toBody(text()));
   const isSns = createMemo(() => splitSnsEnvelope(body()) !== undefined);
-  const wasSns = isSns();
+  const wasSns = untrack(isSns);
   function editWhole(whole: boolean): void {
     const next = toEditableBody(body(), whole ? "whole" : "payload");
     setWhole(whole);

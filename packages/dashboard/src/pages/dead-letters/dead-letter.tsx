@@ -1,7 +1,8 @@
 import { useParams } from "@solidjs/router";
+import type { JSX } from "@solidjs/web";
 import { isMissed, lacksNotification } from "@todoke/i18n/format/reasons";
 import type { DeadLetterDetail } from "@todoke/operations/contract";
-import { createSignal, For, type JSX, Show } from "solid-js";
+import { createSignal, For, Show, untrack } from "solid-js";
 import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
@@ -39,7 +40,7 @@ export function DeadLetterPage(): JSX.Element {
   const params = useParams<{ id: string }>();
   return (
     <Show when={params.id} keyed>
-      {(id) => <Details id={decodeURIComponent(id)} />}
+      {(id) => <Details id={id} />}
     </Show>
   );
 }
@@ -224,7 +225,7 @@ function Fields(props: {
 
 /** Loads the body as the producer sent it. */
 function WithOriginal(props: { id: string; children: (body: string) => JSX.Element }): JSX.Element {
-  const { id } = props; // Constant: another value creates the component again.
+  const id = untrack(() => props.id); // Constant: another value creates the component again.
   const load = (signal: AbortSignal) =>
     sendRequest(routes.original.$get(toRouteParams(id), withAbortSignal(signal)));
   const original = createPolled(undefined, load, "once");

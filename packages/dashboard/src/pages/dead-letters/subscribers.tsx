@@ -1,3 +1,4 @@
+import type { JSX } from "@solidjs/web";
 import { buildRetryingPath } from "@todoke/i18n/format/cards";
 import {
   describeMissedCheck,
@@ -5,7 +6,7 @@ import {
   needsAction,
 } from "@todoke/i18n/format/missed-check";
 import type { Subscriber } from "@todoke/operations/contract";
-import { createSignal, For, type JSX, Show } from "solid-js";
+import { createSignal, For, Show } from "solid-js";
 import { api, sendCountRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
@@ -209,7 +210,7 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
         )}
       </Show>
       <For each={subscriber().notes}>
-        {({ kind, event_type }) => <p class="quiet small">{words().notes[kind](event_type)}</p>}
+        {(note) => <p class="quiet small">{words().notes[note.kind](note.event_type)}</p>}
       </For>
       <Show when={subscriber().types}>
         {(types) => <p class="quiet small">{words().onlyTypes(types().join(", "))}</p>}

@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { ContentHit } from "@todoke/operations/contract";
-import { createSignal, type JSX, Show } from "solid-js";
+import { createSignal, Show } from "solid-js";
 import { api, sendRequest } from "../../api/client.ts";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Checkbox } from "../../forms/fields.tsx";

@@ -1,6 +1,7 @@
 // Lists exactly the events of one problem of lost work. The overview has the ids of these events,
 // even after they have expired.
 import { useLocation } from "@solidjs/router";
+import type { JSX } from "@solidjs/web";
 import {
   buildAffectedEventsPath,
   describeFixedMark,
@@ -8,7 +9,7 @@ import {
   formatLostWorkTitle,
 } from "@todoke/i18n/format/cards/lost-work";
 import type { Cause } from "@todoke/operations/contract";
-import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
+import { createSignal, For, Match, Show, Switch } from "solid-js";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { Empty, Loaded } from "../../components/loaded.tsx";

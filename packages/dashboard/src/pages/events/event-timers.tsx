@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { Timer } from "@todoke/operations/contract";
-import { Index, type JSX, Show } from "solid-js";
+import { For, Show } from "solid-js";
 import { Panel } from "../../components/panel.tsx";
 import { CodeBlock, Id } from "../../components/values.tsx";
 import { TimerTable } from "../../rows/timer-table.tsx";
@@ -16,11 +17,11 @@ export function EventTimers(props: { timers: readonly Timer[] }): JSX.Element {
       <Show when={withBody().length > 0}>
         <details class="panel raw">
           <summary>{t().timers.bodies}</summary>
-          <Index each={withBody()}>
+          <For each={withBody()} keyed={false}>
             {(timer) => (
               <CodeBlock label={<Id whole text={timer().event_id} />} text={timer().body ?? ""} />
             )}
-          </Index>
+          </For>
         </details>
       </Show>
     </>

@@ -1,4 +1,5 @@
 import { useParams } from "@solidjs/router";
+import type { JSX } from "@solidjs/web";
 import type {
   BusinessRow,
   Event,
@@ -7,7 +8,7 @@ import type {
   EventState,
   RetryingEvent,
 } from "@todoke/operations/contract";
-import { createSignal, For, type JSX, Show } from "solid-js";
+import { createSignal, For, Show, untrack } from "solid-js";
 import { api, now, Refused, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
@@ -42,7 +43,7 @@ export function EventPage(): JSX.Element {
   const params = useParams<{ id: string }>();
   return (
     <Show keyed when={params.id}>
-      {(id) => <OneEvent id={decodeURIComponent(id)} />}
+      {(id) => <OneEvent id={id} />}
     </Show>
   );
 }
@@ -355,7 +356,10 @@ function RowItem(props: { row: BusinessRow }): JSX.Element {
 function OmittedRow(props: { row: BusinessRow; eventId: string; index: number }): JSX.Element {
   const [isWanted, setWanted] = createSignal(false);
   function Row(): JSX.Element {
-    const param = { event_id: encodeURIComponent(props.eventId), index: String(props.index) };
+    const param = untrack(() => ({
+      event_id: encodeURIComponent(props.eventId),
+      index: String(props.index),
+    }));
     const row = createPolled(
       undefined,
       (signal) =>

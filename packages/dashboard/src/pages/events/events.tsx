@@ -1,7 +1,8 @@
 // The page Events, for recorded events: its filters, its total and its export, around the list.
 import { useLocation, useNavigate } from "@solidjs/router";
+import type { JSX } from "@solidjs/web";
 import type { EventPage } from "@todoke/operations/contract";
-import { createEffect, createMemo, createSignal, type JSX, on, Show } from "solid-js";
+import { createEffect, createMemo, createSignal, Show } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { onRefresh } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
@@ -55,12 +56,13 @@ function FilteredEvents(): JSX.Element {
   const route = useLocation();
   const navigate = useNavigate();
   // During navigation away, the location is already that of the next page.
-  const search = createMemo<string>(
-    (previous) => (route.pathname === "/events" ? route.search : previous),
-    "",
+  const search = createMemo<string>((previous = "") =>
+    route.pathname === "/events" ? route.search : previous,
   );
-  const listPath = createMemo(() => toEventListPath(parseEventFilter(search())));
-  const filter = createMemo(on(listPath, () => parseEventFilter(search())));
+  const filter = createMemo(() => parseEventFilter(search()), {
+    equals: (a, b) => toEventListPath(a) === toEventListPath(b),
+  });
+  const listPath = createMemo(() => toEventListPath(filter()));
   const tab = createMemo(() => filter().state ?? "recorded");
   const change = (changes: Filter) =>
     navigate(toEventListPath({ ...filter(), ...changes }), { scroll: false });
@@ -80,10 +82,8 @@ function FilteredEvents(): JSX.Element {
   // A poll does not read finished events again. If these counts change, one of those has become
   // undelivered or is retried, or no longer is. So the next poll must read all.
   createEffect(
-    on(
-      createMemo(() => `${overview.data?.undelivered} ${countSubscriberRetries()}`),
-      pageCache.forget,
-    ),
+    createMemo(() => `${overview.data?.undelivered} ${countSubscriberRetries()}`),
+    pageCache.forget,
   );
   /** A list of one page needs no count. */
   const count = (): Total | undefined => {

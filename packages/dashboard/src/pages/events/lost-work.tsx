@@ -1,5 +1,6 @@
 // The notes that the pages of events show while the overview has an open problem of lost work.
 
+import type { JSX } from "@solidjs/web";
 import {
   buildAffectedEventsPath,
   findLostWorkEffect,
@@ -7,7 +8,7 @@ import {
   hasAffectedEvents,
 } from "@todoke/i18n/format/cards/lost-work";
 import type { Cause, EventDetail } from "@todoke/operations/contract";
-import { type JSX, Show } from "solid-js";
+import { Show } from "solid-js";
 import { overview } from "../../state/session.ts";
 import { format, t } from "../../text/text.ts";
 import type { Filter } from "./filter.ts";

@@ -1,4 +1,5 @@
-import { type JSX, Match, Switch } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { Match, Switch } from "solid-js";
 import { Empty } from "../../components/loaded.tsx";
 import { NoMatch } from "../../rows/list-table.tsx";
 import { buildTabPath } from "../../rows/tabs.ts";

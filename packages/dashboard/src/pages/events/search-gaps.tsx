@@ -1,6 +1,8 @@
 // Tells the user what a search could not look at, and so where a match is still possible.
+
+import type { JSX } from "@solidjs/web";
 import type { EventHits, Found, RetryingPage } from "@todoke/operations/contract";
-import { For, type JSX, Show } from "solid-js";
+import { For, Show } from "solid-js";
 import { hasRole } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 

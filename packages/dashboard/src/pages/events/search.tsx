@@ -1,6 +1,7 @@
 import { useLocation, useNavigate } from "@solidjs/router";
+import type { JSX } from "@solidjs/web";
 import type { Found, Receipt } from "@todoke/operations/contract";
-import { createEffect, createMemo, createSignal, For, type JSX, Show } from "solid-js";
+import { createEffect, createMemo, createSignal, For, Show } from "solid-js";
 import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { createSteps } from "../../api/steps.ts";
@@ -34,9 +35,8 @@ import {
 export function SearchPage(): JSX.Element {
   const route = useLocation();
   // During navigation away, the location is already that of the next page.
-  const query = createMemo<URLSearchParams>(
-    (previous) => (route.pathname === "/search" ? new URLSearchParams(route.search) : previous),
-    new URLSearchParams(),
+  const query = createMemo<URLSearchParams>((previous = new URLSearchParams()) =>
+    route.pathname === "/search" ? new URLSearchParams(route.search) : previous,
   );
   const text = () => query().get("text")?.trim() ?? "";
   return (
@@ -66,9 +66,12 @@ function LookUp(props: { text: string; opensExact: boolean }): JSX.Element {
     "once",
   );
   const opensEvent = () => props.opensExact && lookup.data?.exact;
-  createEffect(() => {
-    if (opensEvent()) navigate(`/events/${encodeURIComponent(props.text)}`, { replace: true });
-  });
+  createEffect(
+    () => opensEvent() && `/events/${encodeURIComponent(props.text)}`,
+    (path) => {
+      if (path) navigate(path, { replace: true });
+    },
+  );
   createRowKeys();
   return (
     <Loaded of={lookup}>
@@ -183,7 +186,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       <p
         class="line quiet small search-progress"
         role="status"
-        aria-busy={!isDone() && !isPaused()}
+        aria-busy={isDone() || isPaused() ? "false" : "true"}
       >
         <Show when={!isDone()} fallback={summary()}>
           <Show when={isPaused()}>{words().stopped} </Show>

@@ -1,5 +1,5 @@
 import { useLocation } from "@solidjs/router";
-import type { JSX } from "solid-js";
+import type { JSX } from "@solidjs/web";
 import { PageHead } from "../../layout/page-head.tsx";
 import { parseListFilter } from "../../rows/list-filter.ts";
 import { StateCounts } from "../../rows/state-counts.tsx";

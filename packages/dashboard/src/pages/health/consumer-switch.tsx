@@ -1,4 +1,5 @@
-import { createSignal, type JSX, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { createSignal, Show } from "solid-js";
 import { api, sendRequest } from "../../api/client.ts";
 import { Button } from "../../components/button.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";

@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { Cause } from "@todoke/operations/contract";
-import type { JSX } from "solid-js";
+import { untrack } from "solid-js";
 import { api, sendRequest } from "../../api/client.ts";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { moment, t } from "../../text/text.ts";
@@ -11,8 +12,10 @@ export function MarkFixedDialog(props: {
   onClose: () => void;
 }): JSX.Element {
   // Read once: a warning that arrives while the dialog is open must not be marked.
-  const { reason: warning_code = "", subscriber, event_types, failed_at: up_to = "" } = props.cause;
-  const seen = { warning_code, subscriber, event_type: event_types?.[0], up_to };
+  const seen = untrack(() => {
+    const { reason = "", subscriber, event_types, failed_at = "" } = props.cause;
+    return { warning_code: reason, subscriber, event_type: event_types?.[0], up_to: failed_at };
+  });
   const words = () => t().lostWork.mark;
   return (
     <ActionDialog
@@ -28,9 +31,9 @@ export function MarkFixedDialog(props: {
       }}
     >
       <p>
-        <strong>{props.title}</strong> <code>{warning_code}</code>
+        <strong>{props.title}</strong> <code>{seen.warning_code}</code>
       </p>
-      <p>{words().body(moment(up_to))}</p>
+      <p>{words().body(moment(seen.up_to))}</p>
     </ActionDialog>
   );
 }

@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { Metrics } from "@todoke/operations/contract";
-import { createMemo, type JSX, Show } from "solid-js";
+import { createMemo, Show } from "solid-js";
 import { Chart, COUNTS, MILLISECONDS, type Series } from "../../components/chart.tsx";
 import { Loaded } from "../../components/loaded.tsx";
 import { formatCountName, stateTones } from "../../components/states.tsx";

@@ -1,7 +1,7 @@
 // The time range of the overview's charts.
 
 import type { Metrics } from "@todoke/operations/contract";
-import { createEffect, createSignal, on } from "solid-js";
+import { createEffect, createSignal } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { HOUR_MILLISECONDS, MINUTE_MILLISECONDS } from "../../text/durations.ts";
@@ -79,6 +79,6 @@ export function createMetrics() {
     },
     15,
   );
-  createEffect(on(chosen, () => void metrics.ask(), { defer: true }));
+  createEffect(chosen, () => void metrics.ask(), { defer: true });
   return { metrics, range: () => chosen() ?? metrics.data?.range ?? "hour", setRange };
 }

@@ -1,6 +1,7 @@
+import type { JSX } from "@solidjs/web";
 import type { Card } from "@todoke/i18n/format/cards";
 import type { Event, RecoveryStep, Sandbox } from "@todoke/operations/contract";
-import { createSignal, type JSX, onCleanup, Show } from "solid-js";
+import { createSignal, onSettled, Show } from "solid-js";
 import { api, sendRequest } from "../../api/client.ts";
 import { boostPolling } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
@@ -27,7 +28,7 @@ export const isDemoCard = ({ cause: { code, severity } }: Card): boolean =>
   hasSteps() && severity === "info" && (code === "not_announcing" || code === "catching_up");
 
 function showStep(step: RecoveryStep): void {
-  setSteps([...steps(), step]);
+  setSteps((before) => [...before, step]);
   boostPolling();
 }
 
@@ -70,17 +71,18 @@ export function RecoveryDemo(props: { isQuiet: boolean }): JSX.Element {
 
 function Demo(props: { isQuiet: boolean }): JSX.Element {
   const [sandbox, setSandbox] = createSignal<Sandbox>();
-  if (hasRole("operator")) sendRequest(api.sandbox.$get()).then(setSandbox, setError);
+  onSettled(() => {
+    if (hasRole("operator")) sendRequest(api.sandbox.$get()).then(setSandbox, setError);
+    return () => busy() || clear();
+  });
   const isEmpty = () => overview.data?.is_new !== false;
   // An app without demo events can only send one of its own again.
   const lacksEvent = () => overview.data?.is_new && sandbox()?.has_demo === false;
-  onCleanup(() => busy() || clear());
   const obstacle = () => steps().at(-1)?.obstacle;
   return (
     <Show when={!lacksEvent()}>
       <section
-        class="panel line recovery"
-        classList={{ "recovery-quiet": props.isQuiet }}
+        class={["panel line recovery", { "recovery-quiet": props.isQuiet }]}
         aria-label={words().button}
       >
         <p>{sandbox()?.refuse_republishes ? words().republishes : words().what}</p>
@@ -154,7 +156,7 @@ function Step(props: {
   children: JSX.Element;
 }): JSX.Element {
   return (
-    <li classList={{ done: props.isDone }}>
+    <li class={{ done: props.isDone }}>
       <strong>{words().steps[props.name].title}</strong>
       <p>{words().steps[props.name].text}</p>
       <p class="line">{props.children}</p>

@@ -1,4 +1,5 @@
-import { type JSX, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { Show } from "solid-js";
 import { Icon } from "../../components/icon.tsx";
 import { ProgressPill, progressTones } from "../../components/pill.tsx";
 import { type Health, type Mark, markLooks } from "../../rows/health.ts";
@@ -19,8 +20,10 @@ export function Stage(props: {
   const name = () => t().pipeline.stages[props.name];
   return (
     <li
-      class={`panel stage tone-${progressTones[props.health.state]}`}
-      classList={{ "stage-stuck": props.health.isStuck }}
+      class={[
+        `panel stage tone-${progressTones[props.health.state]}`,
+        { "stage-stuck": props.health.isStuck },
+      ]}
     >
       <div class="stage-head">
         <Icon name={props.name} />

@@ -1,4 +1,5 @@
-import { Index, type JSX, Show } from "solid-js";
+import type { JSX } from "@solidjs/web";
+import { For, Show } from "solid-js";
 import { Pill, progressTones } from "../../components/pill.tsx";
 import { isCalm, markLooks } from "../../rows/health.ts";
 import { number, t } from "../../text/text.ts";
@@ -20,11 +21,11 @@ export function SubscriberNames(props: { stages: Stages; isKnown: boolean }): JS
   };
   return (
     <ul class="subscriber-names">
-      <Index each={each().slice(0, namedCount())}>
+      <For each={each().slice(0, namedCount())} keyed={false}>
         {(health, index) => (
           <Name health={health()} hasProblem={index < props.stages.problemCount} />
         )}
-      </Index>
+      </For>
       <Show when={each().length > namedCount()}>
         <li>
           <a href="/subscribers">{words().folded(number(each().length - namedCount()))}</a>
@@ -64,7 +65,7 @@ function Name(props: { health: SubscriberHealth; hasProblem: boolean }): JSX.Ele
       <Pill tone={tone()} title={text()}>
         {props.health.name}
       </Pill>{" "}
-      <span classList={{ unseen: !props.hasProblem }}>{text()}</span>
+      <span class={{ unseen: !props.hasProblem }}>{text()}</span>
     </li>
   );
 }

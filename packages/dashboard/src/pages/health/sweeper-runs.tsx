@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { SweepRun } from "@todoke/operations/contract";
-import { createMemo, For, type JSX, Show } from "solid-js";
+import { createMemo, For, Show } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createList } from "../../api/list.ts";
 import { ExportButton } from "../../components/export.tsx";

@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { Check, Deploy } from "@todoke/operations/contract";
-import { For, type JSX, Show } from "solid-js";
+import { For, Show } from "solid-js";
 import { aheadMilliseconds, api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Icon } from "../../components/icon.tsx";

@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { Overview, RetryingPage, RetryingQueue } from "@todoke/operations/contract";
-import { For, type JSX, Match, Show, Switch } from "solid-js";
+import { For, Match, Show, Switch } from "solid-js";
 import { Empty } from "../../components/loaded.tsx";
 import { NoMatch } from "../../rows/list-table.tsx";
 import { formatReaderName } from "../../rows/retrying-table.tsx";

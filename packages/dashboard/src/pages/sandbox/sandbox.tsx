@@ -1,5 +1,6 @@
+import type { JSX } from "@solidjs/web";
 import type { Sandbox, SandboxChange } from "@todoke/operations/contract";
-import { createSignal, For, type JSX, onCleanup, Show } from "solid-js";
+import { createSignal, For, onSettled, Show } from "solid-js";
 import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { boostPolling, createPolled, POLL_SECONDS } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
@@ -78,7 +79,7 @@ function SandboxPanels(): JSX.Element {
   );
   const summary = pollSummary(POLL_SECONDS);
   followOverview();
-  onCleanup(() => setError());
+  onSettled(() => () => setError());
   return (
     <>
       <StateCounts overview={overview.data} summary={summary()} />

@@ -1,6 +1,7 @@
 import { useSearchParams } from "@solidjs/router";
+import type { JSX } from "@solidjs/web";
 import type { FiguresOfType, TypeFigures } from "@todoke/operations/contract";
-import { createMemo, For, type JSX, on, Show } from "solid-js";
+import { createMemo, For, Show, untrack } from "solid-js";
 import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { computePollSeconds, createPolled } from "../../api/live.ts";
 import { CountedAt } from "../../components/counted-at.tsx";
@@ -139,13 +140,13 @@ function TypeTable(props: { figures: TypeFigures; order: Order }): JSX.Element {
   const byName = createMemo(() => new Map(props.figures.items.map((row) => [row.event_type, row])));
   const listed = createMemo(() => JSON.stringify([...byName().keys()]));
   // A changed figure does not move a row while the user reads.
-  const names = createMemo(
-    on([() => props.order, listed], ([order]) =>
-      props.figures.items
-        .toSorted((a, b) => ranks[order](a) - ranks[order](b))
-        .map(({ event_type }) => event_type),
-    ),
-  );
+  const names = createMemo(() => {
+    const rank = ranks[props.order];
+    listed();
+    return untrack(() =>
+      props.figures.items.toSorted((a, b) => rank(a) - rank(b)).map(({ event_type }) => event_type),
+    );
+  });
   const columns = () => {
     const { event_type, last_recorded_at, ignored } = words().columns;
     return [event_type, last_recorded_at, ...COUNTED_STATES.map(formatCountName), ignored];
