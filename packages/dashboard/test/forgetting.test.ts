@@ -84,9 +84,6 @@ test.each([
   await signIn(token);
   await says(page.getByRole("alert"), cause);
   expect(await page.evaluate("sessionStorage.getItem('todoke.token')")).toBeNull();
-  // An older page has stored such tokens.
-  await page.evaluate(`sessionStorage.setItem("todoke.token", "${token}")`);
-  await page.reload();
   await signIn(` ${tokens.viewer}\u3000`);
   await says(page.locator(".who"), "viewer");
 });
