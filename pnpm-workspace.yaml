@@ -64,6 +64,7 @@ catalog:
   stripe: 23.4.0
   tsdown: 0.23.13
   typescript: 7.1.2
+  undici: 8.14.1
   uuid: 14.0.3
   vite: 8.4.6
   vitest: 5.1.2
