@@ -80,11 +80,7 @@ export function expectWired({ succeeded, said, resources }: Deployment): void {
   const parts = inOsaka.filter(({ name }) => !/Audit|Pager|DevBridge/.test(name));
   const code = ofType(parts, "s3/bucketObjectv2:BucketObjectv2");
   expect(namesOf(ofAws.filter(({ protect }) => protect))).toEqual(
-    namesOf(
-      parts.filter(
-        (one) => !code.includes(one) && !/(LostWork|TaskFailing|ActionNeeded)Alarm$/.test(one.name),
-      ),
-    ),
+    namesOf(parts.filter((one) => !code.includes(one))),
   );
   expect(namesOf(parts.filter(({ retain }) => !retain))).toEqual([]);
 }
