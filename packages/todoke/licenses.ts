@@ -22,10 +22,7 @@ function noticeOf(folder: string): string {
   const read = (file: string) => readFileSync(join(folder, file), "utf8").trim();
   const { name, version, license } = JSON.parse(read("package.json"));
   const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice)\b/i.test(file));
-  // Hono's middleware has no such file. Its README ends with the authors and the licence.
-  const notice =
-    files.map(read).join("\n\n") ||
-    /^## Authors?$.*^## License$.*/ms.exec(read("README.md"))?.[0].replace(/^##/gm, "###");
+  const notice = files.map(read).join("\n\n");
   if (!notice) throw new Error(`${name} has no licence notice, so it cannot be bundled`);
   return `## ${name} - ${version} (${license})\n\n${notice}`;
 }

@@ -134,6 +134,6 @@ describe.each(apps)("an app with $name", ({ libraries, install }) => {
     expect(await checkTypes(app, { types: ["node"] })).toBe("");
     const notices = readFileSync(join(app, "node_modules/todoke/licenses.md"), "utf8");
     expect(notices).toMatch(/^## hono - 4\..*\n\nMIT License\n\nCopyright/m);
-    expect(notices).toMatch(/^## @hono\/zod-openapi - .*\n\n### Authors/m);
+    expect(notices).toMatch(/^## @hono\/zod-openapi - .*\n\nMIT License\n\nCopyright/m);
   });
 });
