@@ -14,7 +14,9 @@ import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const root = resolve(dirname(fileURLToPath(import.meta.url)), "../../..");
-const PNPM = "pnpm@12.31.0";
+// The tests also install apps with it. From 12.30 on, pnpm fails if the registry lacks an optional
+// dependency, and a mirror can lack the DynamoDB emulator of other platforms.
+const PNPM = "pnpm@12.29.0";
 const ENGINE = `@dynoxide/${process.platform}-${process.arch}`;
 /** Holds the result of `describeInstall()` after the last install. */
 const STAMP = "node_modules/.todoke-installed";
