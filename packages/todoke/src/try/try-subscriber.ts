@@ -3,7 +3,6 @@ import type { InCall, OrInCall } from "@todoke/core/base/in-call";
 import { isJsonObject, parseStructure, stringifyJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { sleep } from "@todoke/core/base/time";
-import type { WriteInput } from "@todoke/core/definition/business-write";
 import type { EventType } from "@todoke/core/definition/event";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
@@ -26,7 +25,8 @@ import {
 } from "@todoke/lambda/create-subscriber";
 import { checkSubscriberOptions } from "@todoke/lambda/options";
 import type { AppClient } from "./app-clients.ts";
-import { INBOX, type Row, type TestInput, type TestTables, withTestTables } from "./test-tables.ts";
+import type { Row, RowInput } from "./test-rows.ts";
+import { INBOX, type TestInput, type TestTables, withTestTables } from "./test-tables.ts";
 import { collectWarnings } from "./test-warnings.ts";
 
 export interface TestNotification {
@@ -38,8 +38,8 @@ export interface TestNotification {
 }
 
 export interface TrySubscriberOptions {
-  /** Rows that exist beforehand, as writes: `[Balance.put({ … })]`. */
-  readonly rows?: readonly WriteInput[];
+  /** Rows that exist beforehand, as writes, such as `[Balance.put({ … })]`, or an earlier result's `rows`. */
+  readonly rows?: readonly RowInput[];
   /** Table declarations by name. @default each table gets the key of the first write to it */
   readonly tables?: Tables;
   /**

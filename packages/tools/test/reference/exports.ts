@@ -18,7 +18,7 @@ const OPAQUE =
   /^(AppClient|EventType|BusinessWrite|TimerWrite|TransactItem|SqlTransaction|SenderDatabase|Table|TableInput|Drizzle|DrizzleTransaction|Prisma|PgTableWithColumns)$/;
 
 /** Fields that ElectroDB and Pulumi define. Todoke's types only repeat them. */
-const FOREIGN_FIELDS = ["commit", "__pulumiType"];
+const FOREIGN_FIELDS = ["commit", "__edb_e__", "__edb_v__", "__pulumiType"];
 
 /** Apps only catch these, so their constructors need no documentation. */
 const THROWN_BY_TODOKE = ["EventRefused", "SendFailed", "SendRefused"];
