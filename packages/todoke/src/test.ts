@@ -1,8 +1,10 @@
 // `todoke/test`: helpers to test an app's events, subscribers and webhooks without AWS.
 // Import it before the event definitions. They read SST's `Resource` while they load, and this file
-// gives `Resource` a stand-in for each link that is missing.
+// gives `Resource` a stand-in for each link that is missing. It also gives the process Lambda's time
+// zone.
 import { Resource } from "sst";
 import { findSecret } from "./configuration/secrets.ts";
+import { setTimeZone } from "./try/time-zone.ts";
 
 export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";
 export type { AppClient } from "./try/app-clients.ts";
@@ -35,6 +37,8 @@ export {
   type TrySubscriberOptions,
   trySubscriber,
 } from "./try/try-subscriber.ts";
+
+setTimeZone();
 
 const isLinkName = (name: string | symbol): name is string =>
   typeof name === "string" && !(name in {}) && name !== "then" && name !== "toJSON";

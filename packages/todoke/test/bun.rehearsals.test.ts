@@ -58,6 +58,8 @@ const rows = [Balance.put({ id: "a", yen: 100 })];
 
 test("stand-ins", () => expect(Resource.Billing.name).toBe("Billing"));
 
+test("UTC", () => expect(new Date(0).getHours()).toBe(0));
+
 test("load, write and a duplicate", async () => {
   const trial = await tryEvent(paid, payload, { rows, deliveries: 2 });
   expect(trial).toMatchObject({ outcome: "duplicate", rows: [{ id: "a", yen: 600 }] });
@@ -142,6 +144,7 @@ test("todoke/test works under bun test, which ends and leaves no process", {
     PATH: process.env.PATH,
     NO_COLOR: "1",
     DO_NOT_TRACK: "1",
+    TZ: "Asia/Tokyo",
     AWS_EC2_METADATA_DISABLED: "true",
   };
   const args = ["test", "--preload", "./preload.ts", "--timeout", "60000"];
@@ -151,7 +154,7 @@ test("todoke/test works under bun test, which ends and leaves no process", {
     encoding: "utf8",
     timeout: 150_000,
   });
-  expect(stderr).toMatch(/ 8 pass\n 0 fail/);
+  expect(stderr).toMatch(/ 9 pass\n 0 fail/);
   expect(status).toBe(0);
 
   const pids = readFileSync(join(app, "pids"), "utf8").trim().split("\n").map(Number);

@@ -46,7 +46,13 @@ describe("pnpm add FILE", () => {
     ])("%s", async (_, command, imports) => {
       const example = block("testing.md", "// src/events.test.ts");
       writeInto(app, "src/events.test.ts", example.replace(/^import .* from "vitest";/m, imports));
-      const output = await run(app, command);
+      writeInto(
+        app,
+        "src/zone.test.ts",
+        `import "todoke/test"; ${imports}
+        test("runs in UTC", () => expect(new Date(0).getHours()).toBe(0));`,
+      );
+      const output = await run(app, `TZ=Asia/Tokyo ${command}`);
       expect(output).toMatch(/[1-9] passed|pass [1-9]/);
       expect(output).not.toMatch(/warn|did not exit/i);
     });

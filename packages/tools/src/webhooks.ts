@@ -39,7 +39,8 @@ export async function sendWebhooks(
   const link = server?.environment?.[`SST_RESOURCE_${SECRET}`];
   if (link === undefined) return undefined;
 
-  const { signedRequest } = await import("todoke/test");
+  // Not `todoke/test`, which would change the time zone of this process.
+  const { signedRequest } = await import("../../todoke/src/try/signed-request.ts");
   const { value: secret }: { value: string } = JSON.parse(link);
   const url = `${system.routes[name]}webhooks/shop`;
   const post = async (body: object) =>

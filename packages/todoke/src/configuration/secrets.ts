@@ -34,7 +34,7 @@ export function findSecret(name: string, stage: string): string | undefined {
 }
 
 /** In a monorepo, tests run in a package's folder, but the `.env` files are beside `sst.config.ts`. */
-function findAppFolder(folder: string): string | undefined {
+export function findAppFolder(folder: string): string | undefined {
   if (existsSync(join(folder, "sst.config.ts"))) return folder;
   return dirname(folder) === folder ? undefined : findAppFolder(dirname(folder));
 }
