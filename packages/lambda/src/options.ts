@@ -3,20 +3,11 @@
 // reads `Resource`.
 
 import { asObject } from "@todoke/core/base/object";
+import { describeUnknownOptions, type KnownNames } from "@todoke/core/base/unknown-names";
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { EventType, RegistryOptions } from "@todoke/core/definition/event";
 import type { OnError } from "@todoke/core/diagnostics/on-error";
-import {
-  findNearestName,
-  findUnknownNames,
-  type KnownNames,
-  withNearestNames,
-} from "@todoke/core/diagnostics/unknown-names";
-import {
-  type Call,
-  captureCallSite,
-  findUnknownOptions,
-} from "@todoke/core/diagnostics/unknown-options";
+import { captureCallSite } from "@todoke/core/diagnostics/source-location";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
 import type {
   HandlerContext,
@@ -87,18 +78,37 @@ const SUBSCRIBER = {
   onError: true,
 } satisfies KnownNames<SubscriberOptions<[]>>;
 
-/** @throws TypeError if `events` is not a list of definitions */
-export function checkConsumerOptions(call: Call, options: unknown): Warning[] {
+/**
+ * A wrong setup must handle nothing, so that its messages wait for the fix.
+ *
+ * @param call the name of the function that has got the options
+ * @throws TypeError if an option would have no effect
+ */
+export function assertSetupOptions(call: string, options: unknown, known: object): void {
+  const fault = describeUnknownOptions(call, options, known);
+  if (fault !== undefined) throw new TypeError(fault);
+}
+
+/** @throws TypeError if an option is unknown, or `events` is not a list of definitions */
+export function checkConsumerOptions(call: string, options: unknown): void {
+  assertSetupOptions(call, options, CONSUMER);
   const { events } = asObject(options);
   if (!Array.isArray(events))
-    throw createMissingOptionError(call, "events, a list of definitions", options, CONSUMER);
+    throw new TypeError(`${call}() needs the option events, a list of definitions`);
   const index = events.findIndex((event) => event === undefined || event === null);
   if (index >= 0) {
     throw new TypeError(
-      `events[${index}] of ${call.name}() is ${events[index]}. Check its import, and that no two files import each other`,
+      `events[${index}] of ${call}() is ${events[index]}. Check its import, and that no two files import each other`,
     );
   }
-  return findUnknownOptions(call, options, CONSUMER, findSuspiciousNames(options, CONSUMER));
+}
+
+/** A public function that takes options. */
+export interface Call {
+  /** As the app writes it. A minified function has another name. */
+  readonly name: string;
+  /** A warning gets the file and line from which the app has called this. */
+  readonly callee: (...args: never[]) => unknown;
 }
 
 /**
@@ -106,27 +116,18 @@ export function checkConsumerOptions(call: Call, options: unknown): Warning[] {
  * also export the handler of another function. So these two are only warnings. A subscriber with
  * neither gets no warning here, because `subscribe` or `trySubscriber` may name it.
  *
- * @throws TypeError if `on` is missing
+ * @throws TypeError if an option is unknown, or `on` is missing
  */
 export function checkSubscriberOptions(
   call: Call,
   options: unknown,
   { needsInbox }: { readonly needsInbox: boolean },
 ): Warning[] {
+  assertSetupOptions(call.name, options, SUBSCRIBER);
   const { name, inbox, on } = asObject(options);
   if (on === undefined || on === null)
-    throw createMissingOptionError(
-      call,
-      "on, a handler or handlers by event type",
-      options,
-      SUBSCRIBER,
-    );
-  const warnings = findUnknownOptions(
-    call,
-    options,
-    SUBSCRIBER,
-    findSuspiciousNames(options, SUBSCRIBER),
-  );
+    throw new TypeError(`${call.name}() needs the option on, a handler or handlers by event type`);
+  const warnings: Warning[] = [];
   if (isUnnamed(options)) return warnings;
   if (name === undefined)
     warnings.push({ code: "subscriber_without_name", calledAt: captureCallSite(call.callee) });
@@ -134,33 +135,3 @@ export function checkSubscriberOptions(
     warnings.push({ code: "subscriber_without_inbox", calledAt: captureCallSite(call.callee) });
   return warnings;
 }
-
-function createMissingOptionError(
-  { name }: Call,
-  option: string,
-  options: unknown,
-  knownNames: object,
-): TypeError {
-  const names = findSuspiciousNames(options, knownNames);
-  const unknown =
-    names.length > 0 ? `. It does not use: ${withNearestNames(names, knownNames)}` : "";
-  return new TypeError(`${name}() needs the option ${option}${unknown}`);
-}
-
-/**
- * An app can pass a whole module, which has other exports too. Of those, only a name that is
- * similar to an absent option counts as a typo: `onerror` does, but not `orderEvents` beside
- * `events`.
- */
-function findSuspiciousNames(appOptions: unknown, knownNames: object): string[] {
-  const names = findUnknownNames(appOptions, knownNames);
-  const options = asObject(appOptions);
-  if (!isModule(options)) return names;
-  const absent = Object.keys(knownNames).filter((name) => !(name in options));
-  return names.filter((name) => findNearestName(name, absent) !== undefined);
-}
-
-/** In a bundle of esbuild, a module is a plain object whose exports are getters. */
-const isModule = (options: object): boolean =>
-  Reflect.get(options, Symbol.toStringTag) === "Module" ||
-  Object.keys(options).every((name) => Object.getOwnPropertyDescriptor(options, name)?.get);

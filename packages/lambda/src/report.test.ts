@@ -48,22 +48,6 @@ const resultOf = (outcome: Outcome, index: number): EventResult => ({
 
 const invalid = { kind: "dead-lettered", reason: "not_json", detail: "because" } as const;
 
-test("an event's warning is logged as a text and a code", () => {
-  const warning = { code: "skipped_without_receipt", table: "Orders" } as const;
-  reportBatch(
-    { events: [resultOf({ kind: "skipped", warning }, 0)], failedMessageIds: [] },
-    "r-1",
-    5,
-  );
-  expect(linesWritten().log).toMatchObject([
-    {
-      level: "WARN",
-      warning: expect.stringMatching(/^Skipped without a receipt, because a row of Orders /),
-      warning_code: "skipped_without_receipt",
-    },
-  ]);
-});
-
 test("a failing load counts for the alarm, and NotYet does not", () => {
   const events = (["load_failed", "not_yet", "behind_a_failure"] as const).map((why, index) => ({
     ...resultOf({ kind: "given-back", why, recorded: false, error: "text" }, index),

@@ -61,22 +61,17 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
   const deadLettersByReason = new Map<string, number>();
   for (const { outcome, eventId, eventType, messageId, receiveCount } of result.events) {
     const { kind, ...details } = outcome;
-    text += formatLogLine(
-      "consumer",
-      WARNED_OUTCOMES.has(kind) || "warning" in outcome ? "WARN" : "INFO",
-      kind,
-      {
-        outcome: kind,
-        ...toLogFields(details),
-        dependency: undefined,
-        event_id: eventId,
-        event_type: eventType,
-        message_id: messageId,
-        receive_count: receiveCount,
-        duration_ms: Math.round(milliseconds),
-        request_id: requestId,
-      },
-    );
+    text += formatLogLine("consumer", WARNED_OUTCOMES.has(kind) ? "WARN" : "INFO", kind, {
+      outcome: kind,
+      ...toLogFields(details),
+      dependency: undefined,
+      event_id: eventId,
+      event_type: eventType,
+      message_id: messageId,
+      receive_count: receiveCount,
+      duration_ms: Math.round(milliseconds),
+      request_id: requestId,
+    });
     // An event that waits with NotYet is received often, and needs no alarm until its time is over.
     // It needs none when it finally succeeds either, so a success counts as a first receive.
     const hasFailed = outcome.kind === "given-back" || outcome.kind === "dead-lettered";

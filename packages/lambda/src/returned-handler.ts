@@ -1,5 +1,6 @@
-import { type Call, captureCallSite } from "@todoke/core/diagnostics/unknown-options";
+import { captureCallSite } from "@todoke/core/diagnostics/source-location";
 import { formatWarning, type Warning, type Warnings } from "@todoke/core/diagnostics/warnings";
+import type { Call } from "./options.ts";
 
 /**
  * Makes the invocation fail if an app has written `export const handler = async () =>

@@ -1,6 +1,10 @@
 import type { OrInCall } from "@todoke/core/base/in-call";
-import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
-import { findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
+import {
+  findUnknownNames,
+  type KnownNames,
+  withNearestNames,
+} from "@todoke/core/base/unknown-names";
+import { captureCallSite } from "@todoke/core/diagnostics/source-location";
 import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
 import {
   type EndpointOptions,
@@ -60,12 +64,11 @@ export function webhook<Use extends string = "call">(
 ): (request: Request) => Promise<Response> {
   const knownNames = { ...listEndpointOptionNames(options), ...OPTIONS };
   // First, because a misspelled `secret` or `provider` is the cause of the error below.
-  for (const warning of findUnknownOptions(
-    { name: "webhook", callee: webhook },
-    options,
-    knownNames,
-  ))
-    warn(warning);
+  const unknown = findUnknownNames(options, knownNames);
+  if (unknown.length > 0) {
+    const names = withNearestNames(unknown, knownNames);
+    warn({ code: "unknown_options", names, calledAt: captureCallSite(webhook) });
+  }
   const endpoint = toEndpoint(name, options);
   const { to } = options;
   return (request) =>

@@ -24,7 +24,7 @@ export function transaction<Types extends Record<string, unknown>, Result = unkn
   writeRows: (tx: TransactionSql<Types>) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return createSqlWrite(adaptPostgresJs(sql), writeRows, options, transaction);
+  return createSqlWrite(adaptPostgresJs(sql), writeRows, options);
 }
 
 /**

@@ -1,7 +1,6 @@
-import { DefinitionFault } from "@todoke/core/base/errors";
+import { assertKnownOptions, DefinitionFault } from "@todoke/core/base/errors";
+import type { KnownNames } from "@todoke/core/base/unknown-names";
 import type { BusinessWrite } from "@todoke/core/definition/event";
-import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
-import { type Call, findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import { noteTransactionBuilt, watchAwait } from "@todoke/core/hooks/unused-transactions";
 import { currentCaller } from "./attempt.ts";
 import { type Database, ISOLATION_LEVELS, type IsolationLevel } from "./database.ts";
@@ -40,15 +39,13 @@ const OPTIONS = { isolationLevel: true } satisfies KnownNames<TransactionOptions
 
 /**
  * Builds the value that each adapter's `transaction()` returns. It runs no SQL.
- *
- * @param callee the adapter's `transaction`
  */
 export function createSqlWrite<Result>(
   database: Database,
   writeRows: (tx: never) => Result,
   options?: TransactionOptions,
-  callee: Call["callee"] = createSqlWrite,
 ): SqlTransaction<Awaited<Result>> {
+  assertKnownOptions("transaction", options, OPTIONS);
   const isolationLevel = options?.isolationLevel;
   if (isolationLevel !== undefined && !ISOLATION_LEVELS.includes(isolationLevel))
     throw new DefinitionFault(`isolationLevel must be one of: ${ISOLATION_LEVELS.join(", ")}`);
@@ -60,7 +57,6 @@ export function createSqlWrite<Result>(
     database,
     writeRows,
     isolationLevel,
-    warnings: options && findUnknownOptions({ name: "transaction", callee }, options, OPTIONS),
     endingWith: (error) => ({
       ...write,
       async writeRows(tx: never) {

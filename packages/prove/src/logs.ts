@@ -8,11 +8,8 @@ import type { Stage } from "./stage.ts";
 const LINES_PER_SOURCE = 8;
 const LINE_LENGTH = 500;
 
-/**
- * Log lines that the proof causes on purpose: the errors that its app throws, and the warning that
- * the app's `load` writes notes.
- */
-const ON_PURPOSE = /The proof has|RetryAfter|load_writes/;
+/** Log lines that the proof causes on purpose: the errors that its app throws. */
+const ON_PURPOSE = /The proof has|RetryAfter/;
 
 /** It does not throw. @returns a paragraph for each function or table that has errors */
 export async function collectErrors(stage: Stage): Promise<string[]> {

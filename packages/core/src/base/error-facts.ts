@@ -53,6 +53,8 @@ export interface ErrorFacts {
   readonly stored_refusal?: (typeof storedRefusalStates)[number] | undefined;
   /** A subscriber's `remember` has returned the result of an earlier attempt. */
   readonly stored_result?: true | undefined;
+  /** Todoke has found a mistake in the app's code. `todoke start --once` then fails. */
+  readonly mistake?: true | undefined;
 }
 
 export interface StoredFacts extends ErrorFacts {
@@ -70,6 +72,12 @@ export const parseThrownFacts = (text: string, appFunction?: string): ErrorFacts
   function: appFunction,
   class: /^[A-Za-z_$][\w$.]*(?=: )/.exec(text)?.[0],
   location: / \((?:at )?([^()]+\.[cm]?[jt]sx?(:\d+)?)\)$/.exec(text)?.[1],
+});
+
+/** The facts of a mistake that no exception stands for. */
+export const toMistakeFacts = (text: string): ErrorFacts => ({
+  ...parseThrownFacts(text),
+  mistake: true,
 });
 
 /** Adds the location in the form that {@link parseThrownFacts} reads. */

@@ -34,6 +34,11 @@ export interface Decided extends Prepared {
    * again without those that do not fit the topic's size limit.
    */
   readonly within?: (topicBytes: number) => EventContent;
+  /**
+   * Set if `notify()` or `write()` has started asynchronous work. Await it before the commit, because
+   * it can still refuse the event. It never rejects.
+   */
+  readonly startedWork?: Promise<RefusedEvent | undefined>;
 }
 
 /** A valid event whose definition has `load`. Its writes and its notification are not known yet. */

@@ -59,7 +59,7 @@ function checkMessage(message: QueueMessage, timeLeft: TimeLeft, consumer: Consu
     const final =
       content.kind === "unloaded"
         ? (await content.load(readRow, LOAD_MILLISECONDS)).result
-        : content;
+        : (content.kind === "prepared" && (await content.startedWork)) || content;
     if (final.kind !== "refused") return { result: "valid", ...names };
     const detail = printable(final.detail, 1_000);
     return { result: "refused", ...names, reason: final.reason, detail };

@@ -8,10 +8,11 @@ import {
   type UnwrappedEvent,
 } from "../messages/message.ts";
 import { describeUnreadableWebhook } from "../messages/unreadable-webhook.ts";
+import { copyValue } from "../values/copy.ts";
 import { classifyValue } from "../values/plain-data.ts";
 import type { EventContent } from "./content.ts";
 import { type Run, refuseEvent } from "./definition-run.ts";
-import { ignoreByWildcard, isIgnoredOnlyByWildcard } from "./wildcard.ts";
+import { findSimilarType, ignoreByWildcard, isIgnoredOnlyByWildcard } from "./wildcard.ts";
 
 /**
  * Finds an event's type: from `overrideType()`, or else from the message, or else from `typeOf()`.
@@ -38,7 +39,7 @@ export function findEventType(run: Run): EventType | EventContent {
     const { type = "" } = unwrapped.message;
     return toIgnoredByApp("ignore() returned true", !overrideType && TYPE_NAME.test(type) && type);
   }
-  if (isIgnored) run.warn?.({ code: "ignore_not_boolean" });
+  run.isIgnoreUnclear = Boolean(isIgnored);
   run.step = "overrideType()";
   const overriddenType = overrideType?.(unwrapped.payload, unwrapped.message);
   run.reading = findAcceptedUndecoded(unwrapped, overriddenType, registry) ?? unwrapped;
@@ -51,12 +52,16 @@ export function findEventType(run: Run): EventType | EventContent {
   }
   const type = registry.find(typeName ?? "");
   if (type) return type;
-  if (typeof typeName === "string" && isIgnoredOnlyByWildcard(typeName, registry)) {
-    return ignoreByWildcard(typeName, registry, run.warn);
-  }
+  if (run.isIgnoreUnclear) return refuseEvent("definition_failed", UNCLEAR_IGNORE, run);
   const facts = {
     unknown_type: typeof typeName === "string" ? printable(typeName, 100) : undefined,
   };
+  if (typeof typeName === "string" && isIgnoredOnlyByWildcard(typeName, registry)) {
+    const similar = findSimilarType(typeName, registry);
+    if (similar === undefined) return ignoreByWildcard(typeName, registry);
+    const detail = `"${facts.unknown_type}" is not registered, but "${similar}" is. A wildcard in ignore would delete this event. Correct the definition's type or add an alias. If you do not want these events, list their whole type in ignore`;
+    return { ...refuseEvent("unknown_type", detail, run), facts: { ...facts, mistake: true } };
+  }
   return {
     ...refuseEvent(
       "unknown_type",
@@ -66,6 +71,9 @@ export function findEventType(run: Run): EventType | EventContent {
     facts,
   };
 }
+
+export const UNCLEAR_IGNORE =
+  "ignore() returned a promise or another value that is not a boolean. Return true or false, without async";
 
 /**
  * The type that the message itself states. That is usually `message.type`, which holds the
@@ -109,25 +117,34 @@ const toIgnoredByApp = (why: string, eventType: unknown): EventContent =>
  * expect the text and decode it itself, and its stored ids and fingerprints are then of that form.
  * The undecoded form is therefore tried first.
  *
- * @returns that form, if the schema accepts it and `eventId()` finds an id in it
+ * @returns that form, if the schema accepts it and `eventId()` finds an id in it. But a CloudEvent
+ * stays decoded if both forms give the same id.
  */
 function findAcceptedUndecoded(
-  { undecoded }: UnwrappedEvent,
+  unwrapped: UnwrappedEvent,
   chosenType: string | undefined,
   registry: Registry,
 ): Reading | undefined {
+  const { undecoded } = unwrapped;
   if (undecoded === undefined) return undefined;
   const { payload, message } = undecoded;
   // `overrideType()` has chosen its type from the decoded form. A CloudEvent has the same `message`
   // in both forms, but the undecoded form of an EventBridge event is its whole body.
   if (chosenType !== undefined && message.envelope !== "cloudevents") return undefined;
-  try {
-    const name = chosenType ?? message.type ?? registry.typeOf?.(payload, message);
-    const read = registry.find(name ?? "")?.read(payload, message);
-    return read?.kind === "read" && toEventId(read.eventId) !== "" ? undecoded : undefined;
-  } catch {
-    return undefined;
-  }
+  const readId = (reading: Reading): string => {
+    try {
+      const name = chosenType ?? message.type ?? registry.typeOf?.(payload, message);
+      const read = registry.find(name ?? "")?.read(reading.payload, reading.message);
+      return read?.kind === "read" ? toEventId(read.eventId) : "";
+    } catch {
+      return "";
+    }
+  };
+  const id = readId(undecoded);
+  if (id === "") return undefined;
+  // On a copy, because a schema may change its input, and runs again.
+  const readDecodedId = () => readId({ ...unwrapped, payload: copyValue(unwrapped.payload) });
+  return message.envelope === "cloudevents" && readDecodedId() === id ? undefined : undecoded;
 }
 
 function describeUnknownType(

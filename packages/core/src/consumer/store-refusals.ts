@@ -1,6 +1,7 @@
 // Stores refused events as dead letters, each at the point of its batch that keeps its group in
 // order.
-import type { Refusal } from "../base/errors.ts";
+import { type ErrorFacts, parseThrownFacts } from "../base/error-facts.ts";
+import { DefinitionFault, type Refusal } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
 import type { DeadLetter, DeadLetters } from "../dead-letters/send.ts";
 import { type Groups, isOpen, takeUntilFailure } from "../recording/order.ts";
@@ -80,7 +81,8 @@ function toDeadLetters(entry: Entry): DeadLetter[] {
   if (refusal === undefined) return [];
   const eventInMessage = { record, body, idBody, ...(occurrence !== undefined && { occurrence }) };
   const uncheckedId = content.kind === "refused" ? content.identified?.eventId : undefined;
-  const { reason, detail, facts } = refusal;
+  const { reason, detail } = refusal;
+  const facts = entry.outcome?.kind === "refused" ? markMistake(refusal) : refusal.facts;
   return [
     { ...eventInMessage, eventId, uncheckedId, eventType, committedStamp, reason, detail, facts },
   ];
@@ -88,3 +90,11 @@ function toDeadLetters(entry: Entry): DeadLetter[] {
 
 const refusalOf = ({ outcome }: Entry): Refusal | undefined =>
   outcome?.kind === "dead-letter" || outcome?.kind === "refused" ? outcome : undefined;
+
+/** An error that the app has thrown itself is no mistake: it can be the app's way to refuse an event. */
+function markMistake({ reason, detail, facts, thrown }: Refusal): ErrorFacts | undefined {
+  const isFoundByTodoke = thrown === undefined || thrown.error instanceof DefinitionFault;
+  const isMistake =
+    reason === "notification_refused" || (reason === "definition_failed" && isFoundByTodoke);
+  return isMistake ? { ...(facts ?? parseThrownFacts(detail)), mistake: true } : facts;
+}

@@ -4,8 +4,6 @@ import { assertNotReturned, DefinitionFault, GiveUp, NotYet, RetryAfter } from "
 import { limits } from "../base/limits.ts";
 import { runWithTimeout } from "../base/timeout.ts";
 import { type Getter, RowUnread } from "../definition/get.ts";
-import type { Warn } from "../diagnostics/warnings.ts";
-import { watchDynamoDbCalls } from "../hooks/dynamodb-calls.ts";
 import { watchTransactions } from "../hooks/unused-transactions.ts";
 import type { SqlWrite } from "../recording/sql.ts";
 
@@ -22,7 +20,6 @@ interface Watch {
   /** The `get()` of this call of `load()`. It knows which reads have started, and their guards. */
   readonly getter: Getter;
   readonly timeoutMilliseconds: number;
-  readonly warn: Warn;
 }
 
 /**
@@ -31,12 +28,12 @@ interface Watch {
  */
 export async function watchLoad(
   load: (signal: AbortSignal) => unknown,
-  { getter, timeoutMilliseconds, warn }: Watch,
+  { getter, timeoutMilliseconds }: Watch,
 ): Promise<unknown> {
   const controller = new AbortController();
   const call = async () => {
     try {
-      return await loadAndCheck(() => load(controller.signal), getter, warn);
+      return await loadAndCheck(() => load(controller.signal), getter);
     } catch (cause) {
       throw new LoadFailed("", { cause });
     } finally {
@@ -61,18 +58,13 @@ function createTimeoutError(milliseconds: number, getter: Getter): Error {
 }
 
 /** @throws DefinitionFault for a mistake, or what `load` throws */
-async function loadAndCheck(load: () => unknown, getter: Getter, warn: Warn): Promise<unknown> {
-  const operations = new Set<string>();
+async function loadAndCheck(load: () => unknown, getter: Getter): Promise<unknown> {
   const transactions = new Set<SqlWrite>();
   try {
-    const value = await watchTransactions(transactions, () => watchDynamoDbCalls(operations, load));
+    const value = await watchTransactions(transactions, load);
     assertNotReturned(value);
     if (!getter.isAwaited()) throw new DefinitionFault(NOT_AWAITED);
     if (transactions.size > 0) throw new DefinitionFault(TRANSACTION);
-    // get() also calls BatchGetItem, which looks like a read with the app's own client. So this
-    // warning is possible only for a load() that has not used get().
-    if (getter.guards().length === 0 && !operations.isDisjointFrom(READS))
-      warn({ code: "load_reads_unguarded" });
     return value;
   } catch (error) {
     if (error === RetryAfter)
@@ -80,19 +72,8 @@ async function loadAndCheck(load: () => unknown, getter: Getter, warn: Warn): Pr
     const name = error === NotYet ? "NotYet" : error === GiveUp && "GiveUp";
     if (!name) throw error;
     throw new DefinitionFault(`It threw the class ${name}. Use throw new ${name}, with a text`);
-  } finally {
-    if (!operations.isDisjointFrom(WRITES)) warn({ code: "load_writes" });
   }
 }
-
-const READS = new Set(["GetItem", "BatchGetItem"]);
-const WRITES = new Set([
-  "PutItem",
-  "UpdateItem",
-  "DeleteItem",
-  "BatchWriteItem",
-  "TransactWriteItems",
-]);
 
 const NOT_AWAITED = "It did not await a get(). Await each one, and use for…of instead of forEach";
 const TRANSACTION = "It builds a transaction(), which does not run there. Return it from write()";

@@ -3,7 +3,6 @@
 // names.
 import { printable } from "../base/text.ts";
 import type { Registry } from "../definition/event.ts";
-import type { Warnings } from "../diagnostics/warnings.ts";
 import type { EventContent } from "./content.ts";
 
 /** `line.*` stands for every type that starts with `line.`, has no definition, and is not named. */
@@ -18,29 +17,24 @@ export const isIgnoredOnlyByWildcard = (type: string, { ignore, find }: Registry
       type.startsWith(pattern.slice(0, -1)),
   );
 
+const listNames = ({ types, find }: Registry): string[] =>
+  types.flatMap((type) => [type, ...(find(type)?.aliases ?? [])]);
+
 /**
- * Builds the result for an event that a wildcard ignores. It warns of each defined type or alias
- * that has one part more or less than the event's type.
+ * @returns a defined type or alias that has one part more or less than the event's type, such as a
+ * webhook's name or GitHub's action
  */
-export function ignoreByWildcard(
-  eventType: string,
-  { types, find }: Registry,
-  warn: Warnings | undefined,
-): EventContent {
-  const type = printable(eventType, 100);
-  const names = types.flatMap((definedType) => [
-    definedType,
-    ...(find(definedType)?.aliases ?? []),
-  ]);
+export function findSimilarType(eventType: string, registry: Registry): string | undefined {
   const shorter = withoutOnePart(eventType);
-  const similar = names.filter(
+  return listNames(registry).find(
     (name) => shorter.includes(name) || withoutOnePart(name).includes(eventType),
   );
-  for (const defined of similar) {
-    warn?.({ code: "ignored_similar_type", type, defined }, find(defined));
-  }
-  const isSuspect = similar.length > 0 || names.some((name) => mayBeTypo(name, eventType));
-  return { kind: "ignored", why: type, counted: { eventType, byWildcard: true, isSuspect } };
+}
+
+export function ignoreByWildcard(eventType: string, registry: Registry): EventContent {
+  const isSuspect = listNames(registry).some((name) => mayBeTypo(name, eventType));
+  const counted = { eventType, byWildcard: true, isSuspect };
+  return { kind: "ignored", why: printable(eventType, 100), counted };
 }
 
 /** Without the first part, and without the last. Shopify's types have a slash: `orders/create`. */

@@ -2,7 +2,7 @@
 import type { ErrorFacts } from "../base/error-facts.ts";
 import { printable } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
-import { findEventIdWarning } from "../definition/event-id.ts";
+import { findPlaceholder } from "../definition/event-id.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import { toStoredFacts } from "../ops/stored-facts.ts";
@@ -179,7 +179,7 @@ function findStatedId({ eventId, uncheckedId }: FailedMessage): IdColumns | unde
   if (checkedId !== undefined) return { event_id: checkedId, event_id_guessed: false };
   const event_id = usableId(uncheckedId);
   // An id such as `refund-undefined` is not used: the payload lacks the field that eventId() reads.
-  if (event_id === undefined || findEventIdWarning(event_id)) return undefined;
+  if (event_id === undefined || findPlaceholder(event_id, undefined)) return undefined;
   return { event_id, event_id_guessed: true, event_id_by_definition: true };
 }
 

@@ -89,7 +89,8 @@ export function check<
  * condition fails, the event is superseded: it is counted and remembered, no row is written, nothing
  * is published, and it does not become a dead letter.
  *
- * All writes of a superseded event are skipped, so do not use this in an event that also adds an amount.
+ * All writes of a superseded event are skipped. If one of them adds to a number, the event becomes a
+ * dead letter instead.
  *
  * If the row differs from what ElectroDB's `composite()` states for an index key, the event becomes a
  * dead letter. It may be the newest one.
@@ -162,7 +163,7 @@ export function toBusinessWrites(inputs: readonly WriteInput[]): readonly Busine
 function toBusinessWrite(input: WriteInput): BusinessWrite {
   if (classifyValue(input) === "promise") {
     throw new DefinitionFault(
-      "A write is a promise. It may have changed rows outside the transaction. Remove go(), send() or async",
+      "A write is a promise. Remove go(), send() or async, and pass the write itself",
     );
   }
   if (typeof input !== "object" || input === null) {

@@ -2,7 +2,6 @@
 import type { Json } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { lineFault, utf8Bytes } from "../base/text.ts";
-import type { Warning } from "../diagnostics/warnings.ts";
 
 /** An integer becomes its digits. Other numbers are refused, because they may have been rounded. */
 export function toEventId(id: Json | undefined): string {
@@ -12,7 +11,7 @@ export function toEventId(id: Json | undefined): string {
 
 /** What JavaScript writes into a text for a value that is missing or is an object. */
 const PLACEHOLDER =
-  /undefined|\[object \w+\]|Invalid Date|(?<![a-zA-Z\d])(?:null|NaN)(?![a-zA-Z\d])/;
+  /undefined|\[object \w+\]|Invalid Date|(?<![a-zA-Z\d])(?:null|NaN)(?![a-zA-Z\d])/g;
 
 /** Why the id is refused, if it is. */
 export function findEventIdFault(eventId: string): string | undefined {
@@ -29,7 +28,19 @@ export function findEventIdFault(eventId: string): string | undefined {
   return fault === undefined ? undefined : `The event id ${fault}`;
 }
 
-export function findEventIdWarning(eventId: string): Warning | undefined {
-  const found = PLACEHOLDER.exec(eventId)?.[0];
-  return found ? { code: "placeholder_in_id", found } : undefined;
+/**
+ * If a part of an id is missing, different events get one id. But a producer can also send such a
+ * word, as in `undefined.png`.
+ *
+ * @param sent all that the message holds
+ * @returns a word that stands for a missing part, if the id has one
+ */
+export const findPlaceholder = (eventId: string, sent: unknown): string | undefined =>
+  eventId.match(PLACEHOLDER)?.find((word) => !hasWord(sent, word));
+
+function hasWord(value: unknown, word: string): boolean {
+  // The app may have lowercased a text.
+  if (typeof value === "string") return value.includes(word) || value.toLowerCase().includes(word);
+  if (typeof value !== "object" || value === null) return false;
+  return Object.entries(value).some(([key, part]) => key === word || hasWord(part, word));
 }

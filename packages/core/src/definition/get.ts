@@ -3,17 +3,13 @@
 import { unmarshall } from "@aws-sdk/util-dynamodb";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Entity, ResponseItem, Schema, TransactWriteEntity } from "electrodb";
-import { DefinitionFault, errorName, errorText } from "../base/errors.ts";
+import { assertKnownOptions, DefinitionFault, errorName, errorText } from "../base/errors.ts";
 import type { AllowUndefined, InCall } from "../base/in-call.ts";
 import type { Json } from "../base/json.ts";
 import { isJsonObject } from "../base/json.ts";
 import { markAsOwnError } from "../base/quoting.ts";
+import type { KnownNames } from "../base/unknown-names.ts";
 import { describeIssues } from "../diagnostics/redact.ts";
-import {
-  findUnknownNames,
-  type KnownNames,
-  withNearestNames,
-} from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import {
   type Item,
@@ -269,11 +265,8 @@ function toTableRequest(
 ): Request {
   if (!isJsonObject(key) || !schema) throw new DefinitionFault(USAGE);
   if (!isStandardSchema(schema)) throw new DefinitionFault(describeNonStandardSchema("get()"));
+  assertKnownOptions("get", options, OPTIONS);
   const { wrapNumbers = false } = options ?? {};
-  // The options are spread, so that a list or a text in their place also has keys, and gets a
-  // warning.
-  for (const name of findUnknownNames({ ...options }, OPTIONS))
-    warn({ code: "unknown_get_option", name: withNearestNames([name], OPTIONS) });
   return {
     table,
     key: toItem(key, table),
@@ -284,7 +277,9 @@ function toTableRequest(
       });
       const result = await schema["~standard"].validate(watched.row);
       if (!watched.addNamesBehindCopy(schema)) {
-        warn({ code: "schema_names_nothing", table });
+        throw new DefinitionFault(
+          `The schema of a get() on ${table} names no attribute, so Todoke cannot guard one that the row lacks. Name each attribute that you use in an object schema`,
+        );
       }
       if (result.issues) {
         // This text is logged. describeIssues names the types of the row's values, not the values.

@@ -26,6 +26,8 @@ export interface Guard {
   readonly declared: ReadonlySet<string>;
   /** The attributes of `stored`, with all their digits, in which the app got a rounded number. */
   readonly rounded?: Item;
+  /** The row was not read. It must not exist, because its key is built from `recordedAt`. */
+  readonly isKeyedByTime?: true;
 }
 
 export interface GuardedWrite extends Write {

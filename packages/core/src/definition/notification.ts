@@ -1,20 +1,19 @@
 // Builds the notification from what an app's `notify()` returns, and checks that SNS will accept
 // it.
+import { isDeepStrictEqual } from "node:util";
 import { DefinitionFault, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
+import { asObject } from "../base/object.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import { codePoint, lineFault, textFault, utf8Bytes } from "../base/text.ts";
+import { findUnknownNames, type KnownNames, withNearestNames } from "../base/unknown-names.ts";
 import type { Quoting } from "../diagnostics/redact.ts";
-import {
-  findUnknownNames,
-  type KnownNames,
-  withNearestNames,
-} from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { MAX_ATTRIBUTES } from "../messages/attributes.ts";
 import { DEPTH_ATTRIBUTE, type Depth, FIRST } from "../messages/depth.ts";
 import { buildTraceAttributes, type Trace } from "../messages/trace.ts";
-import { type ChangeOf, toJsonText } from "../values/json-text.ts";
-import { checkOwnFields, isReadAsBigint } from "../values/plain-data.ts";
+import { toJsonText, warnOfLargeNumbers } from "../values/json-text.ts";
+import { assertNotOpaque, checkOwnFields } from "../values/plain-data.ts";
 
 /** What `notify()` returns. */
 export interface NotificationContent {
@@ -65,71 +64,66 @@ export function buildNotification(
       "It returned a list, but an event has one notification. Put the list into a field of body",
     );
   }
-  // `notify: () => condition && { … }` returns false, 0 or "". No content is lost, so the event
-  // gets the default notification and a warning.
-  if (content !== undefined && content !== null && !content) {
-    warn?.({ code: "notify_returned_no_object" });
-  } else assertHasFields(content, "its result");
+  assertIsObject(content, "its result", ". Return null to publish nothing");
   const { subject, body, attributes } = content;
-  const unknownKeys = findUnknownNames(content, CONTENT_KEYS);
-  if (unknownKeys.length > 0) {
-    warn?.({
-      code: "unknown_notification_keys",
-      keys: withNearestNames(unknownKeys, CONTENT_KEYS),
-    });
-  }
   if (subject !== undefined && typeof subject !== "string") {
     throw new DefinitionFault("subject is not a text. Convert it, or leave it out");
   }
-  if (attributes) assertHasFields(attributes, "attributes", warn);
+  if (attributes) {
+    assertIsObject(attributes, "attributes");
+    checkOwnFields(attributes, "attributes");
+  }
+  const published = typeof body === "string" ? body : toBodyFields(event, body);
+  assertNoKeyIsLost(content, published);
   return {
     ...(subject === undefined ? {} : { subject: shorten(subject) }),
-    body: typeof body === "string" ? body : formatBody(event, body, warn),
+    body:
+      typeof published === "string"
+        ? published
+        : toJsonText(published, "body", warnOfLargeNumbers(warn)),
     ...(attributes === undefined ? {} : { attributes: { ...attributes } }),
   };
 }
 
-function assertHasFields(value: unknown, place: string, warn?: Warn): asserts value is object {
-  checkOwnFields(value, place, warn);
+function assertIsObject(value: unknown, place: string, advice = ""): asserts value is object {
+  assertNotOpaque(value, place);
   if (typeof value === "object" && value !== null) return;
   const kind = value === undefined || value === null ? value : `a ${typeof value}`;
-  throw new DefinitionFault(`${place} is ${kind}, not an object`);
+  throw new DefinitionFault(`${place} is ${kind}, not an object${advice}`);
 }
 
-function formatBody(event: EventName, body: unknown, warn: Warn | undefined): string {
+/** A key beside `body` loses nothing if it has no value, or if the body has the same field. */
+function assertNoKeyIsLost(content: object, body: unknown): void {
+  const lost = findUnknownNames(content, CONTENT_KEYS).filter((name) => {
+    const value = Reflect.get(content, name);
+    return value !== undefined && value !== null && !isDeepStrictEqual(value, asObject(body)[name]);
+  });
+  if (lost.length === 0) return;
+  const names = withNearestNames(lost, CONTENT_KEYS);
+  const text = `It returned keys that would not be published: ${names}. Put the content into body`;
+  throw markAsOwnError(new DefinitionFault(text), names);
+}
+
+/** @returns the fields of the app's body, after the event's id and type */
+function toBodyFields(event: EventName, body: unknown): object {
   const names = { event_id: event.eventId, event_type: event.eventType };
   // `condition && { … }` gives no body.
-  const appBody = body || {};
-  assertHasFields(appBody, "body");
-  if (body === 0) warn?.({ code: "body_is_zero" });
-  const fields: Record<string, unknown> = { ...appBody };
-  if (Array.isArray(appBody) || ArrayBuffer.isView(appBody)) {
-    warn?.({ code: "body_is_array" });
-  } else if (typeof Object.getPrototypeOf(appBody)?.toJSON === "function") {
-    warn?.({ code: "body_has_to_json" });
-  } else checkOwnFields(appBody, "body", warn);
+  if (body === undefined || body === null || body === false) return names;
+  assertIsObject(body, "body", ". Put it into a field of body");
+  const fields: Record<string, unknown> = { ...body };
+  if (!Array.isArray(body)) checkOwnFields(body, "body");
+  else if (body.length > 0)
+    throw new DefinitionFault("body is an array. Put it into a field of body");
   for (const [name, value] of Object.entries(names)) {
     const appValue = fields[name] ?? value;
     if (typeof appValue === "object" || String(appValue) !== value) {
-      warn?.({ code: "body_field_overwritten", name });
+      throw new DefinitionFault(
+        `body has its own ${name}, which Todoke would overwrite. Rename that field`,
+      );
     }
   }
-  return toJsonText({ ...names, ...fields, ...names }, "body", warn, findNumberChange);
+  return { ...names, ...fields, ...names };
 }
-
-/**
- * Finds the numbers that change their type on the way. JSON has one type of number, so a subscriber
- * reads a large integer as a bigint and a small one as a number, whatever it was.
- */
-const findNumberChange: ChangeOf = ({ value, original }) => {
-  // With the app's own BigInt.prototype.toJSON, `value` is a number or a text.
-  if (typeof original === "bigint") {
-    return typeof value === "bigint" && Number.isSafeInteger(Number(value))
-      ? { code: "small_bigint" }
-      : undefined;
-  }
-  return isReadAsBigint(value) ? { code: "number_read_as_bigint" } : undefined;
-};
 
 const MAX_SUBJECT_LENGTH = 100;
 
@@ -232,7 +226,11 @@ export function notificationBytes(event: EventName, notification: Notification):
  * @see https://docs.aws.amazon.com/sns/latest/dg/sns-message-attributes.html
  */
 export function preflight(event: EventName, notification: Notification): Quoting | undefined {
-  const bytes = notificationBytes(event, notification);
+  // An attribute that is not a text has no size. `findFault` names it.
+  const hasSize = Object.values(notification.attributes ?? {}).every(
+    (value) => typeof value === "string",
+  );
+  const bytes = hasSize ? notificationBytes(event, notification) : 0;
   if (bytes > limits.storedNotificationBytes) {
     const detail = `The notification is ${bytes} bytes, over the ${limits.storedNotificationBytes} that an inbox row can store. Send less in notify()`;
     return { reason: "notification_too_large", detail };
@@ -281,6 +279,7 @@ function findFault(event: EventName, notification: Notification): string | undef
 function findAttributeFault(name: string, value: unknown): string | undefined {
   const legal = /^(?!\.)(?!.*\.\.)[A-Za-z0-9_.-]{1,256}(?<!\.)$/.test(name);
   if (!legal || /^(aws|amazon)\./i.test(name)) return "has a name that SNS refuses";
+  if (value === undefined || value === null) return `is ${value}. Leave it out, or give it a text`;
   if (typeof value !== "string") return "is not a string; use String()";
   if (value === "") return "is empty";
   const outside = /[\u{10000}-\u{10ffff}]/u.exec(value)?.[0];

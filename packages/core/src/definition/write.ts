@@ -1,9 +1,9 @@
 // Checks an app's write, and converts it to an item of a DynamoDB transaction.
-import type { TransactWriteItem, Update } from "@aws-sdk/client-dynamodb";
+import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
 import { markAsOwnError } from "../base/quoting.ts";
-import { formatWarning, type Warn, type Warning } from "../diagnostics/warnings.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
 import {
   faultAt,
   type Item,
@@ -22,6 +22,8 @@ import {
   NOT_A_WRITE,
   SUPERSEDABLE,
 } from "./business-write.ts";
+import { callCommit, findEntityKeyNames, getEntitySchema } from "./entity-schema.ts";
+import { assertCanBeSuperseded, type Composite, findComposites } from "./superseding.ts";
 
 /** One item of a transaction. */
 export interface Write {
@@ -35,14 +37,8 @@ export interface Write {
   readonly bytes: number;
   /** It is wrapped in `unlessSuperseded`. */
   readonly supersedable: boolean;
-  /** For a supersedable write: the conditions that ElectroDB's `composite()` has added. */
+  /** For a supersedable write: the conditions that ElectroDB's `composite()` may have added. */
   readonly composites?: readonly Composite[];
-}
-
-/** An index key is built from this attribute, so the row must have one of these values in it. */
-export interface Composite {
-  readonly field: string;
-  readonly values: readonly Item[string][];
 }
 
 type Values = Readonly<Record<string, unknown>>;
@@ -73,31 +69,29 @@ export function fromBusinessWrite(
 ): Write {
   const params = business.params();
   assertParams(params);
-  const action = params[ACTION] ?? detectAction(params, business, warn);
-  checkFields(action, params, warn);
+  const action = params[ACTION] ?? detectAction(params, business);
+  checkFields(action, params);
+  assertPlainValues(action, params, business);
   const keyNames =
     action === "Put" ? (tableKeys[params.TableName] ?? findEntityKeyNames(business)) : undefined;
   const write = toWrite({ ...params, [ACTION]: action }, keyNames, warn);
-  const update = write.supersedable && write.item.Update;
-  return update ? { ...write, composites: findComposites(update, business) } : write;
+  if (!write.supersedable) return write;
+  assertCanBeSuperseded(write.item, Object.keys(write.key ?? {}), business);
+  const { Update } = write.item;
+  return Update ? { ...write, composites: findComposites(Update, business) } : write;
 }
 
-function detectAction(params: Params, business: BusinessWrite, warn: Warn | undefined): Action {
+function detectAction(params: Params, business: BusinessWrite): Action {
   if (params.Item) return "Put";
   if (params.UpdateExpression !== undefined) return "Update";
   // ElectroDB gives get(), check() and delete() the same parameters. Only commit() tells them apart.
   const [action] = Object.keys(callCommit(business));
   if (isAction(action)) return action;
   if (action !== undefined) throw new DefinitionFault("A write is a get(), which writes nothing");
-  const other = NEVER_IN_A_DELETE.find((name) => name in params);
-  if (other !== undefined) {
-    throw new DefinitionFault(`A write has ${other}. Use an item with Update or ConditionCheck`);
-  }
-  warn?.({ code: "implicit_delete", table: params.TableName });
-  return "Delete";
+  throw new DefinitionFault(
+    `A write on ${params.TableName} has a Key and no action. Use an item with Update, Delete or ConditionCheck`,
+  );
 }
-
-const NEVER_IN_A_DELETE = ["AttributeUpdates", "ProjectionExpression", "ConsistentRead"];
 
 const REQUIRED_FIELDS: Readonly<Record<Action, readonly (keyof Params & string)[]>> = {
   Put: ["Item"],
@@ -110,130 +104,60 @@ const REQUIRED_FIELDS: Readonly<Record<Action, readonly (keyof Params & string)[
 const COMMON_FIELD =
   /^(TableName|ConditionExpression|ExpressionAttribute(Names|Values)|Return\w+)$/;
 
-function checkFields(action: Action, params: Params, warn: Warn | undefined): void {
+function checkFields(action: Action, params: Params): void {
   const table = params.TableName;
   const required: readonly string[] = REQUIRED_FIELDS[action];
-  const isTransactItem = params[ACTION] !== undefined;
   for (const [field, value] of Object.entries(params)) {
     if (value === undefined || required.includes(field) || COMMON_FIELD.test(field)) continue;
-    const unknownField: Warning = { code: "unknown_write_field", action, table, field };
-    // An item is refused. Released versions accept an app's own params() with such a field, so
-    // those only get a warning.
-    if (isTransactItem)
-      throw markAsOwnError(new DefinitionFault(formatWarning(unknownField)), field);
-    warn?.(unknownField);
+    const text = `The ${action} on ${table} has the field ${field}, which is not sent. Correct or remove it`;
+    throw markAsOwnError(new DefinitionFault(text), field);
   }
   const missing = REQUIRED_FIELDS[action].find((field) => params[field] === undefined);
   if (missing !== undefined) {
     const advice = missing === "ConditionExpression" ? "Add it, or add where()" : "Add it";
     throw new DefinitionFault(`The ${action} on ${table} has no ${missing}. ${advice}`);
   }
-  if (params[SUPERSEDABLE] && params.ConditionExpression === undefined) {
-    warn?.({ code: "superseded_without_condition", action, table });
+}
+
+/** Finds `{ S: "a" }` where `"a"` belongs. It would be stored as a map, and would equal no text. */
+function assertPlainValues(action: Action, params: Params, business: BusinessWrite): void {
+  const { Item, Key, ExpressionAttributeValues, TableName } = params;
+  if (![Item ?? Key, ExpressionAttributeValues].some(isMarshalled)) return;
+  // ElectroDB has checked its values against the entity, so they really are such maps.
+  if (getEntitySchema(business).indexes) return;
+  throw new DefinitionFault(
+    `The ${action} on ${TableName} has values in DynamoDB's own format, with S or N. Use plain values. If you mean such a map, pass it as a Map`,
+  );
+}
+
+const isMarshalled = (values: Values | undefined): boolean =>
+  isJsonObject(values) && Object.keys(values).length > 0 && Object.values(values).every(isTagged);
+
+/** Whether a value is valid in DynamoDB's own format. `{ N: 1 }` and `{ M: "sold out" }` are not. */
+function isTagged(value: unknown): boolean {
+  const [[tag, content] = [], other] = isJsonObject(value) ? Object.entries(value) : [];
+  if (other !== undefined) return false;
+  switch (tag) {
+    case "S":
+      return typeof content === "string";
+    case "N":
+      return typeof content === "string" && Number.isFinite(Number.parseFloat(content));
+    case "B":
+      return ArrayBuffer.isView(content);
+    case "BOOL":
+    case "NULL":
+      return typeof content === "boolean";
+    case "SS":
+    case "NS":
+    case "BS":
+      return Array.isArray(content);
+    case "L":
+      return Array.isArray(content) && content.every(isTagged);
+    case "M":
+      return isJsonObject(content) && Object.values(content).every(isTagged);
+    default:
+      return false;
   }
-  if (!isTransactItem) return;
-  const marshalled: Warning = { code: "marshalled_values", action, table };
-  // The app has written { S: "a" } where "a" belongs. In a key or a whole item that is always a
-  // mistake, because a key is never a map. An expression's value may really be such a map.
-  if (isMarshalled(params.Item ?? params.Key)) throw new DefinitionFault(formatWarning(marshalled));
-  if (!isMarshalled(params.ExpressionAttributeValues)) return;
-  // With marshalled values the condition would always fail. In unlessSuperseded(), each event would
-  // then get a receipt as superseded, and could not be applied after the fix.
-  if (params[SUPERSEDABLE]) throw new DefinitionFault(formatWarning(marshalled));
-  warn?.(marshalled);
-}
-
-/**
- * Whether all values look like DynamoDB's own format, such as `{ S: "a" }`. That format writes
- * numbers as texts, so `{ N: 1 }` is an ordinary map.
- */
-function isMarshalled(values: Values = {}): boolean {
-  const isTagged = (value: unknown) =>
-    isJsonObject(value) &&
-    /^([SNB]S?|BOOL|NULL|L|M)$/.test(Object.keys(value).join()) &&
-    typeof Object.values(value)[0] !== "number";
-  return Object.keys(values).length > 0 && Object.values(values).every(isTagged);
-}
-
-/** What ElectroDB would pass to a transaction of its own. Empty for hand-written parameters. */
-const callCommit = (business: BusinessWrite): object =>
-  "commit" in business && typeof business.commit === "function" ? business.commit() : {};
-
-interface EntityKey {
-  readonly field: string;
-  readonly composite?: readonly string[];
-}
-
-interface EntityIndex {
-  readonly index?: string;
-  readonly pk: EntityKey;
-  readonly sk?: EntityKey;
-  /** Decides whether a row is in the index. */
-  readonly condition?: unknown;
-}
-
-interface EntitySchema {
-  readonly attributes?: Readonly<Record<string, { readonly field?: string }>>;
-  readonly indexes?: Readonly<Record<string, EntityIndex>>;
-}
-
-/** ElectroDB attaches the entity to the result of commit(), under a symbol that it does not export. */
-function getEntitySchema(business: BusinessWrite): EntitySchema {
-  const commit = callCommit(business);
-  const [symbol] = Object.getOwnPropertySymbols(commit);
-  return (symbol && Reflect.get(commit, symbol)?.()?.entity?.schema) ?? {};
-}
-
-/** The key attributes that the write's entity declares. */
-function findEntityKeyNames(business: BusinessWrite): readonly string[] | undefined {
-  const { indexes = {} } = getEntitySchema(business);
-  const primary = Object.values(indexes).find(({ index }) => !index);
-  return primary && [primary.pk.field, ...(primary.sk ? [primary.sk.field] : [])];
-}
-
-/**
- * Finds the conditions of an update that come from ElectroDB's `composite()`, and not from the
- * app's `where()`. In `unlessSuperseded`, a failed condition skips the event. If one of these has
- * failed, the event may be the newest, and must not be skipped (see recording/verdict.ts).
- *
- * `composite()` adds the same text as `where()` with `eq`, and leaves no other mark. But ElectroDB
- * can rebuild an index key only from attributes that the update sets, or that `composite()` states.
- * So a condition on any other attribute of a rebuilt key is from `composite()`. An index with a
- * `condition` needs these attributes also to remove its keys.
- */
-function findComposites(update: Update, business: BusinessWrite): Composite[] {
-  const { ExpressionAttributeNames: names = {}, ExpressionAttributeValues: values = {} } = update;
-  // Finds each `#name = :value`: a comparison in a condition, or an assignment in an update.
-  const parseEquations = (expression = "") =>
-    Array.from(expression.matchAll(/(?<!\.)(#\w+) = (:\w+)?/g), ([, name = "", value = ""]) => ({
-      field: names[name],
-      value: values[value],
-    }));
-  const conditionEquations = parseEquations(update.ConditionExpression);
-  if (conditionEquations.length === 0) return [];
-  const assigned = new Set(parseEquations(update.UpdateExpression).map(({ field }) => field));
-  const [, removal = ""] = /\bREMOVE ((?:#[^\s,]+,? ?)+)/.exec(update.UpdateExpression ?? "") ?? [];
-  const removed = new Set(removal.split(/[, ]+/).flatMap((name) => names[name] ?? []));
-  const findRebuiltKeys = ({ pk, sk, condition }: EntityIndex) =>
-    (sk ? [pk, sk] : [pk]).filter(
-      ({ field }) => assigned.has(field) || (condition !== undefined && removed.has(field)),
-    );
-  const { attributes = {}, indexes = {} } = getEntitySchema(business);
-  // From the keys that the update rebuilds to the attributes that they are built from. Of those, it
-  // keeps the ones that the condition compares, and that the update neither sets nor removes.
-  return Object.values(indexes)
-    .flatMap(findRebuiltKeys)
-    .flatMap(({ composite = [] }) => composite)
-    .map((name) => attributes[name]?.field ?? name)
-    .map((field) => ({
-      field,
-      values: conditionEquations.flatMap((test) =>
-        test.field === field && test.value ? [test.value] : [],
-      ),
-    }))
-    .filter(
-      ({ field, values }) => !assigned.has(field) && !removed.has(field) && values.length > 0,
-    );
 }
 
 /**
@@ -291,7 +215,7 @@ function toExpressionValues(params: Params, warn: Warn | undefined): Item | unde
         throw faultAt(place, "is undefined. Leave it out of the write, or use null");
       }
       const isSet = Array.isArray(value) && findSetOperands(UpdateExpression).includes(name);
-      return [name, isSet ? toSet(value, place, warn) : toValue(value, place, warn)];
+      return [name, isSet ? toSet(value, place) : toValue(value, place, warn)];
     }),
   );
 }

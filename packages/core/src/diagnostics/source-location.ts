@@ -60,3 +60,10 @@ function readSourceMap(path: string): SourceMap | undefined {
 /** A map's paths start at the build folder, which is inside the app: `../../../src/events.ts`. */
 const shortenPath = (path: string): string =>
   (isAbsolute(path) ? relative(".", path) : path).replaceAll("\\", "/").replace(/^(\.\.\/)+/, "");
+
+/** An error whose stack starts at the app's call of `callee`. It is never thrown. */
+export function captureCallSite(callee: (...args: never[]) => unknown): Error {
+  const site = new Error();
+  Error.captureStackTrace(site, callee);
+  return site;
+}

@@ -11,47 +11,18 @@ type Parts<Name extends string> = Readonly<Record<Name, string>>;
 export const WORKING_DRIVER = "Use a `Pool` of `pg` with the database's connection string";
 
 const definitions = {
-  /**
-   * For example `writes`. Without `notify` the event is refused, because the key may be a
-   * misspelled `notify`.
-   */
-  unknown_definition_keys: ({ keys }: Parts<"keys">) =>
-    `The definition has keys that Todoke does not use: ${keys}. Check their spelling`,
-  /** For example `onerror`. `createConsumer`, `createSubscriber` and `webhook` log it at once. */
-  unknown_options: ({ call, names }: Parts<"call" | "names">) =>
-    `${call}() has options that Todoke does not use: ${names}. Check their spelling`,
+  /** It does not throw, because a provider may not retry a request that has failed. */
+  unknown_options: ({ names }: Parts<"names">) =>
+    `webhook() has options that Todoke does not use: ${names}. Check their spelling`,
   /** For `async () => createConsumer(…)`. The invocation fails, so no message is deleted. */
   handler_returned: ({ call }: Parts<"call">) =>
     `The function returns the result of ${call}() and does not call it, so no message is handled. Write export const handler = ${call}(…)`,
-  /**
-   * For `undefined`, `null`, `NaN`, `Invalid Date` and texts such as `[object Object]`. See [ids
-   * for common producers](recipes/ids.md).
-   */
-  placeholder_in_id: ({ found }: Parts<"found">) =>
-    `An event id contains "${found}". If a part of it is missing, different events get one id and are skipped. Check each part in eventId()`,
-  /** A process tests the first event of a type, and later ones only if that has failed. */
-  unstable_id: () =>
-    "eventId() returns another id each time, so each redelivery is written again. Return the producer's id, and do not generate one",
-  /**
-   * For null, nothing, only missing fields, and a promise, `Date`, `Set` or `Map`. See [retries
-   * that differ](recipes/identity.md).
-   */
-  identity_not_compared: ({ what }: Parts<"what">) =>
-    `identity() returned ${what}. That is equal for all events, so an event with the same id and other content is skipped. Return the fields to compare, as plain values`,
   /** Only for a registered type. See [batches](messages.md#types-batches-and-unwanted-events). */
   empty_split: () =>
     "split() returned an empty array for a message of this type, so it is deleted. Return undefined for messages that are not batches",
-  /** The two differ by a first or last part, such as the webhook's name or GitHub's action. */
-  ignored_similar_type: ({ type, defined }: Parts<"type" | "defined">) =>
-    `A wildcard ignores and deletes events of the type ${type}, but ${defined} is defined. Correct the definition's type or add an alias. If you do not want these events, list ${type} in ignore`,
-  ignore_not_boolean: () =>
-    "ignore() returned a promise or another value that is not a boolean. Only true ignores an event",
-  /**
-   * Only promises are noticed, and none in `notifyAfter`. See [`load`](handlers.md) and
-   * [subscribers](subscribers.md).
-   */
-  started_work: () =>
-    "write() or notify() starts asynchronous work, such as go() or fetch(). It is outside the transaction, and runs again for each duplicate. Return writes, read in load(), and make other calls in a subscriber",
+  /** The write has started after the event was accepted, so it was too late to refuse the event. */
+  late_write: ({ step }: Parts<"step">) =>
+    `${step} has started a write to DynamoDB that it does not await. It is outside the transaction, and a redelivery repeats it. Return it from write() instead`,
   /**
    * The event's result does not change, and the process continues. See [`load`](handlers.md) and
    * [subscribers](subscribers.md).
@@ -61,49 +32,12 @@ const definitions = {
 };
 
 const writes = {
-  write_returned_nothing: () =>
-    "write() returned nothing, so no row is written. Return the writes, or an empty array",
-  /** It follows `unknown_definition_keys`. */
-  write_misspelled: ({ key }: Parts<"key">) =>
-    `The definition has no write() but the key ${key}, so no row is written. Rename it to write`,
-  /** For hand-made `params()`. See [without ElectroDB](recipes/without-electrodb.md). */
-  implicit_delete: ({ table }: Parts<"table">) =>
-    `Parameters with only a key are sent as a delete from ${table}. State the action: use an item with Delete or ConditionCheck`,
-  /** For hand-made `params()`. An item with such a field is refused. */
-  unknown_write_field: ({ action, table, field }: Parts<"action" | "table" | "field">) =>
-    `The ${action} on ${table} has the field ${field}, which is not sent. Correct or remove it`,
-  /**
-   * For an item's expression values, which are sent as maps. In `unlessSuperseded` they are
-   * refused.
-   */
-  marshalled_values: ({ action, table }: Parts<"action" | "table">) =>
-    `The ${action} on ${table} has values in DynamoDB's own format, with S or N. Use plain values`,
-  /** See [events that arrive out of order](events.md#events-that-arrive-out-of-order). */
-  superseded_without_condition: ({ action, table }: Parts<"action" | "table">) =>
-    `The ${action} on ${table} is in unlessSuperseded() but has no condition, so an older event overwrites a newer one. Add a condition`,
   /** The event's result is the same. See [a busy row](recipes/busy-row.md). */
   not_mergeable: ({ write, why }: Parts<"write" | "why">) =>
     `${write} is in mergeable(), but cannot be merged, because ${why}. Change the write, or remove mergeable()`,
-  /** Events of a batch have the same `recordedAt`. */
-  keyed_by_time: () =>
-    "A row's key has recordedAt but not the event id. Events can have the same recordedAt, and then write the same row. Add eventId to the key",
-  /** See [below](#skipped-without-a-receipt). */
-  skipped_without_receipt: ({ table }: Parts<"table">) =>
-    `Skipped without a receipt, because a row of ${table} already holds this event's id. If that row was imported, the event's other rows and its notification are missing. See docs/warnings.md`,
 };
 
 const reads = {
-  /** For example with `go()`. Other side effects, such as a write to Postgres, are not noticed. */
-  load_writes: () =>
-    "load() writes to DynamoDB. That is outside the transaction, and is repeated each time that load() runs. Return the writes from write()",
-  /** See [what is guarded](handlers.md#what-is-guarded). */
-  load_reads_unguarded: () =>
-    "load() reads a row with its own client and does not use get(). That row is not guarded, so a concurrent change can be lost. Use get() for each row that events change",
-  /** For example `z.record`. See [what is guarded](configuration.md#attributes-that-your-schema-does-not-name). */
-  schema_names_nothing: ({ table }: Parts<"table">) =>
-    `The schema of a get() on ${table} names no attribute, so one that the row lacks is not guarded. Name each attribute that you use in an object schema`,
-  unknown_get_option: ({ name }: Parts<"name">) =>
-    `get() has the option ${name}, which Todoke does not use. Its only option is wrapNumbers`,
   /** See [numbers with many digits](configuration.md#numbers-with-many-digits). */
   get_rounds_number: ({ table, attribute }: Parts<"table" | "attribute">) =>
     `${table}.${attribute} holds a number with more digits than JavaScript has, and get() has rounded it. A decision or a calculation can be wrong. Read it with a schema and the option wrapNumbers`,
@@ -113,59 +47,15 @@ const reads = {
 };
 
 const notifications = {
-  /** For example `false`. Return null to publish nothing. See [the notification](events.md#the-notification). */
-  notify_returned_no_object: () =>
-    "notify() returned no object. A notification with only id and type is still published",
-  /** For example `message`. Put the content in `body`. */
-  unknown_notification_keys: ({ keys }: Parts<"keys">) =>
-    `notify() returned keys that are not published: ${keys}. Use subject, body or attributes`,
-  body_is_zero: () => "body is the number 0, which is not published. Put it into a field of body",
-  body_is_array: () =>
-    'body is an array, and is published as an object with the keys "0", "1" and so on. Put it into a field of body',
-  body_has_to_json: () =>
-    "body is published with its own fields, and its toJSON() is not used. Call it in notify()",
-  /** For `event_id` and `event_type`. */
-  body_field_overwritten: ({ name }: Parts<"name">) =>
-    `body has its own ${name}, which Todoke overwrites. Rename that field`,
   /** Only for an event that another has caused. See [chains that Todoke cannot count](recipes/chains.md). */
   notification_without_depth: () =>
     "The notification is too large to carry the depth of its chain, so Todoke cannot end a loop through it. Send less in notify()",
 };
 
 const values = {
-  /** Also for a result of `identity`. Only its own fields are compared. */
-  class_instance: ({ place, name }: Parts<"place" | "name">) =>
-    `${place} is an instance of ${name}. Only its own fields are kept, without getters and private fields. Convert it to a plain object, a number or a text`,
-  hidden_field: ({ place, field }: Parts<"place" | "field">) =>
-    `${place} has the field "${field}", which is not enumerable and is left out. Copy the fields that you need into a new object`,
-  array_with_fields: ({ place }: Parts<"place">) =>
-    `${place} is an array with named fields, which are left out. Copy its elements into a new array`,
-  bytes_as_object: ({ place }: Parts<"place">) =>
-    `${place} is bytes, which become an object of numbers. Convert them to a text, such as base64`,
-  mixed_set: ({ place }: Parts<"place">) =>
-    `${place} is a set of texts and numbers. All get the type of the first. Use one type`,
-  map_keys_as_texts: ({ place }: Parts<"place">) =>
-    `${place} is a Map whose keys are stored as texts. Convert them with String()`,
-  /** For `NaN`, `Infinity` and an invalid date. */
-  invalid_as_null: ({ place, what }: Parts<"place" | "what">) =>
-    `${place} is ${what}, and is sent as null. Check how it is calculated`,
-  function_left_out: ({ place }: Parts<"place">) =>
-    `${place} is a function, and is left out. Call it`,
-  symbol_left_out: ({ place }: Parts<"place">) =>
-    `${place} is a symbol, and is left out. Use a text`,
-  undefined_in_list: ({ place }: Parts<"place">) =>
-    `${place} holds undefined, which is left out, so later elements move up. Use null`,
-  undefined_as_null: ({ place }: Parts<"place">) =>
-    `${place} is undefined, and is sent as null. Remove it`,
   /** In a row, a notification or a payload of `send`. */
   number_read_as_bigint: ({ place }: Parts<"place">) =>
     `${place} is a number beyond 2^53, which is read as a bigint. It may be rounded already. Use a bigint or a text`,
-  /** Only in a notification. */
-  small_bigint: ({ place }: Parts<"place">) =>
-    `${place} is a bigint below 2^53, which a subscriber gets as a number. Convert it with String() or Number()`,
-  /** Only in `remember`, if the app's `BigInt.prototype.toJSON` returns a number. */
-  bigint_rounded: ({ place }: Parts<"place">) =>
-    `${place} is a bigint, and is rounded. Convert it with String()`,
 };
 
 const subscribers = {
@@ -226,9 +116,6 @@ const subscribers = {
   /** It failed after the handler had returned, so it causes no retry. An earlier failure does. */
   handler_work_failed: ({ cause }: Parts<"cause">) =>
     `Work that the handler did not await has failed. Await it, or catch its error. ${cause}`,
-  /** Also outside a subscriber. */
-  unknown_send_options: ({ names }: Parts<"names">) =>
-    `send() has options that Todoke does not use: ${names}. Use envelope, attributes, group, delaySeconds, to or tx`,
 };
 
 const retries = {
@@ -240,7 +127,7 @@ const retries = {
     `This machine's clock is about ${difference} AWS's. Under sst dev, that can make events wait. Set the clock`,
   /** See [`GiveUp`](retries.md#give-up). */
   give_up_failed: ({ cause }: Parts<"cause">) =>
-    `The handler threw GiveUp, but the notification could not be moved to the undelivered queue, so it is retried. ${cause}`,
+    `The handler threw GiveUp or has a mistake, but the notification could not be moved to the undelivered queue, so it is retried. ${cause}`,
   /** No event is affected. See [`onError`](recipes/sentry.md). */
   on_error_failed: ({ cause }: Parts<"cause">) =>
     `onError failed, so an error may not have been reported: ${cause}`,
@@ -321,9 +208,7 @@ export const WARNING_TEXTS = {
  * Viewers get the text, except its `cause`.
  */
 const LOST_WORK_CODES = [
-  "unstable_id",
-  "write_returned_nothing",
-  "write_misspelled",
+  "late_write",
   "subscriber_renamed",
   "handler_removed",
   "follow_up_id_changed",

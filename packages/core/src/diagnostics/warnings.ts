@@ -5,7 +5,7 @@ import { WARNING_TEXTS } from "./warning-table.ts";
 
 export type WarningCode = keyof typeof WARNING_TEXTS;
 
-/** A code and the variable parts of its text, such as `{ code: "implicit_delete", table: "Orders" }`. */
+/** A code and the variable parts of its text, such as `{ code: "late_write", step: "load()" }`. */
 export type Warning = {
   [Code in WarningCode]: { readonly code: Code } & PartsOf<Code>;
 }[WarningCode] & {

@@ -25,12 +25,12 @@ export type Item = Record<string, AttributeValue>;
  *
  * @param place the name of the row in error messages. A nested value has a path with dots, such as
  * `Orders.lines.0`.
- * @param warn gets each value that is stored in another form than it has
- * @throws DefinitionFault for a Date, a function, a promise, an empty set, NaN or Infinity
+ * @param warn gets each number that is read back as a bigint
+ * @throws DefinitionFault for a value that would not be stored as it is, such as a Date or NaN
  * @throws WriteRefused if it is nested too deeply
  */
 export function toItem(values: object, place: string, warn?: Warn, depth = 0): Item {
-  checkOwnFields(values, place, warn && withoutIndexes(warn));
+  checkOwnFields(values, place);
   return Object.fromEntries(
     Object.entries(values)
       .filter(([, value]) => value !== undefined)
@@ -42,7 +42,8 @@ export function toItem(values: object, place: string, warn?: Warn, depth = 0): I
 export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): AttributeValue {
   if (typeof value === "string") return { S: value };
   if (typeof value === "boolean") return { BOOL: value };
-  if (warn && isReadAsBigint(value)) withoutIndexes(warn)({ code: "number_read_as_bigint", place });
+  if (isReadAsBigint(value))
+    warn?.({ code: "number_read_as_bigint", place: withoutIndexes(place) });
   if (Number.isFinite(value)) return { N: String(value) };
   if (typeof value === "bigint" || isNumberValue(value)) return markAsExact({ N: String(value) });
   if (value === null) return { NULL: true };
@@ -53,25 +54,26 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
     const message = `${attribute} is nested deeper than DynamoDB's ${limits.itemLevelCount} levels. Store it as a JSON text`;
     throw markAsOwnError(new WriteRefused(message, { isFinal: false }), withoutTable(attribute));
   }
-  const report = warn && withoutIndexes(warn);
   if (Array.isArray(value)) {
-    checkOwnFields(value, place, report);
     const elements = value.filter((element) => element !== undefined);
-    if (elements.length < value.length) {
-      report?.({ code: "undefined_in_list", place });
-    }
+    // Undefined at the end of a list moves nothing.
+    if (elements.length <= value.findLastIndex((element) => element !== undefined))
+      throw faultAt(
+        place,
+        "holds undefined, so later elements would move up. Use null, or filter it out",
+      );
     return {
       L: elements.map((element, index) => toValue(element, `${place}.${index}`, warn, depth + 1)),
     };
   }
-  if (value instanceof Set) return toSet([...value], place, warn);
+  if (value instanceof Set) return toSet([...value], place);
   if (value instanceof Map) {
-    if ([...value.keys()].some((key) => typeof key !== "string")) {
-      report?.({ code: "map_keys_as_texts", place });
-    }
-    return { M: toItem(Object.fromEntries(value), place, warn, depth + 1) };
+    const fields = Object.fromEntries(value);
+    if (Reflect.ownKeys(fields).length < value.size || "[object Object]" in fields)
+      throw faultAt(place, "is a Map whose keys would be lost as texts. Give it texts as keys");
+    return { M: toItem(fields, place, warn, depth + 1) };
   }
-  if (isElectroSet(value)) return toSet(value.values, place, warn);
+  if (isElectroSet(value)) return toSet(value.values, place);
   if (classifyValue(value) === "date") {
     throw faultAt(place, `is a Date; store toISOString() or getTime()`);
   }
@@ -107,14 +109,7 @@ const withoutTable = (place: string): string => place.replace(/^[^.]*/, "");
  * Removes list indexes from a warning's place. Otherwise each element of a long list would get its
  * own warning, and use up the limit of its event type.
  */
-const withoutIndexes =
-  (warn: Warn): Warn =>
-  (warning) =>
-    warn(
-      "place" in warning
-        ? { ...warning, place: warning.place.replace(/\.\d+(?=[. ]|$)/g, "[]") }
-        : warning,
-    );
+const withoutIndexes = (place: string): string => place.replace(/\.\d+(?=[. ]|$)/g, "[]");
 
 const exactValues = new WeakSet<AttributeValue>();
 
@@ -140,19 +135,15 @@ const isElectroSet = (value: unknown): value is { readonly values: readonly unkn
   Array.isArray(value.values);
 
 /** @see toItem */
-export function toSet(values: readonly unknown[], place: string, warn?: Warn): AttributeValue {
+export function toSet(values: readonly unknown[], place: string): AttributeValue {
   const [first] = values;
   const isNumber = (member: unknown) =>
     typeof member === "number" || typeof member === "bigint" || isNumberValue(member);
   if (first !== undefined && values.every(types.isUint8Array)) {
     return { BS: [...values] };
   }
-  // String() would store "undefined" or "[object Object]".
-  if (!values.every((member) => typeof member === "string" || isNumber(member))) {
+  if (!values.every((member) => typeof member === "string") && !values.every(isNumber)) {
     throw faultAt(place, `is a set, which can hold only texts, only numbers or only bytes`);
-  }
-  if (values.some((member) => typeof member === "string") && values.some(isNumber)) {
-    warn?.({ code: "mixed_set", place });
   }
   if (typeof first === "string") return { SS: values.map(String) };
   if (isNumber(first)) {

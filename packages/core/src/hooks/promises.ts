@@ -1,17 +1,15 @@
 import { promiseHooks } from "node:v8";
 
-/** Runs synchronous code, and says whether it has started asynchronous work. In Bun it says no. */
-export function watchPromises<Result>(run: () => Result): [result: Result, hasStarted: boolean] {
+/** Runs synchronous code, and adds each promise that it creates to `started`. In Bun it adds none. */
+export function watchPromises<Result>(started: Promise<unknown>[], run: () => Result): Result {
   // Bun has no V8, and its `onInit` throws.
-  if (process.versions.bun) return [run(), false];
-  let hasStarted = false;
+  if (process.versions.bun) return run();
   const stop = promiseHooks.onInit((promise) => {
     // A query fragment of postgres.js is a subclass of Promise, and starts nothing.
-    hasStarted ||= Object.getPrototypeOf(promise) === Promise.prototype;
+    if (Object.getPrototypeOf(promise) === Promise.prototype) started.push(promise);
   });
   try {
-    const result = run();
-    return [result, hasStarted];
+    return run();
   } finally {
     stop();
   }

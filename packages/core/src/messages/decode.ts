@@ -6,7 +6,6 @@ import { parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { asObject } from "../base/object.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
-import type { Warn } from "../diagnostics/warnings.ts";
 import { toJsonText } from "../values/json-text.ts";
 import type { SnsFields } from "./sns.ts";
 
@@ -39,13 +38,12 @@ export function decodeBody(
   text: string,
   context: Omit<DecodeContext, "gunzip">,
   decode: Decode,
-  warn?: Warn,
 ): string | Refusal | undefined {
   try {
     const result = decode(text, { ...context, gunzip });
     if (result === undefined || result === null) return undefined;
     const isEncoded = typeof result === "string" || ArrayBuffer.isView(result);
-    const json = isEncoded ? result : toJsonText(result, "the result of decode()", warn);
+    const json = isEncoded ? result : toJsonText(result, "the result of decode()");
     if (typeof json === "string") return checkDecodedJson(json);
     if (json.byteLength > limits.decodedBytes) return TOO_LARGE;
     const bytes = Buffer.from(json.buffer, json.byteOffset, json.byteLength);

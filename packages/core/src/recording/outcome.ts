@@ -1,7 +1,6 @@
 import type { ErrorFacts } from "../base/error-facts.ts";
 import { errorText, type Refusal, type RetryReason, type Thrown } from "../base/errors.ts";
 import type { Write } from "../definition/write.ts";
-import type { Warning } from "../diagnostics/warnings.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import type { InboxRow } from "../inbox/row.ts";
 
@@ -17,7 +16,7 @@ export type FinalVerdict =
   /** An earlier delivery recorded it. */
   | { readonly kind: "duplicate"; readonly stored: InboxRow }
   /** The event needs no publishing: its inbox row has expired, or a copy in this batch was recorded. */
-  | { readonly kind: "already-applied"; readonly warning?: Warning }
+  | { readonly kind: "already-applied" }
   /** The condition of an `unlessSuperseded` write failed: a later event was applied first. */
   | { readonly kind: "superseded" }
   | Refused;

@@ -1,7 +1,9 @@
 // Decides what became of an event, from the reasons of a cancelled transaction or from the items
 // that are stored under its id.
 import { isDeepStrictEqual } from "node:util";
+import { toMistakeFacts } from "../base/error-facts.ts";
 import { hasRowChanged } from "../definition/guard.ts";
+import { changesAmount } from "../definition/superseding.ts";
 import type { Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { type TableKeys, tableWithKey } from "../dynamodb/tables.ts";
@@ -9,7 +11,6 @@ import type { Contention, Reason } from "../dynamodb/transaction.ts";
 import { type Receipt, readReceipt } from "../inbox/receipt.ts";
 import { type InboxRow, readRow } from "../inbox/row.ts";
 import type { StoredContent } from "../messages/fingerprint.ts";
-import { checkAppliedWithoutReceipt } from "../upgrades/without-receipt.ts";
 import type { FailedCondition, FinalVerdict, Refused } from "./outcome.ts";
 import type { IdentifiedEvent, PreparedEvent } from "./prepared-event.ts";
 
@@ -23,6 +24,7 @@ export type Verdict =
   /** An `unlessSuperseded` condition failed. The caller must still store a receipt that says so. */
   | { readonly kind: "newly-superseded" }
   | typeof ROW_CHANGED
+  | typeof TIME_IS_TAKEN
   /** The event can succeed after a pause. */
   | Contention
   /** Another event cancelled the transaction. */
@@ -106,6 +108,13 @@ export const ROW_CHANGED = {
   error: "A row that load() has read was changed by another event or program",
 } as const;
 
+/** Only a redelivery can help, because it gets a new `recordedAt`. See recording/time-keys.ts. */
+export const TIME_IS_TAKEN = {
+  kind: "given-back",
+  why: "transaction_conflict",
+  error: "A row's key is built from recordedAt, and another event has that row",
+} as const;
+
 /**
  * @returns `ROW_CHANGED` if a guard has failed. Otherwise a contention (a conflict, throttling or
  * an outage) that kept DynamoDB from checking a guard, or undefined if there is none.
@@ -116,6 +125,7 @@ function checkGuards({ writes }: PlannedEvent, reasons: readonly Reason[]): Verd
     const reason = guard && reasons[index];
     if (reason?.kind === "contended") unchecked = reason;
     if (guard === undefined || reason?.kind !== "condition-failed") continue;
+    if (guard.isKeyedByTime && reason.item) return TIME_IS_TAKEN;
     // A joined guard and the app's condition are one condition. DynamoDB does not say which half
     // failed, so the row that it returns is compared with the one that load() has read.
     if (!guard.isJoined || hasRowChanged(guard, reason.item)) return ROW_CHANGED;
@@ -157,9 +167,8 @@ function classifyFailedConditions(
   event: PlannedEvent,
   failed: readonly FailedCondition[],
 ): Verdict {
-  const { eventId, receipt } = event;
-  const warning = checkAppliedWithoutReceipt(eventId, failed);
-  if (warning !== undefined) return { kind: "already-applied", warning };
+  const withOwnId = findRowWithOwnId(event, failed);
+  if (withOwnId) return withOwnId;
 
   const missing = failed.find(({ stored }) => stored === undefined);
   if (missing) {
@@ -169,14 +178,44 @@ function classifyFailedConditions(
   const conflict = failed.find(({ write }) => !write.supersedable)?.write;
   if (conflict === undefined) {
     // A subscriber's event has no `receipt`.
-    return (
-      findCompositeConflict(event, failed) ?? { kind: receipt ? "newly-superseded" : "superseded" }
-    );
+    const kind = event.receipt ? "newly-superseded" : "superseded";
+    return findCompositeConflict(event, failed) ?? findLostAmount(event) ?? { kind };
   }
   const detail = conflict.item.Put
     ? `The row of ${conflict.table} that this event would write already exists, and its create(), where() or ConditionExpression forbids replacing it`
     : `The row of ${conflict.table} that this event would ${chooseVerb(conflict)} does not match its where() or ConditionExpression`;
   return refuseWrite(event, conflict, "business_conflict", detail);
+}
+
+/** A subscriber cannot catch such a refusal, and `todoke start --once` fails on it. */
+const asMistake = (refused: Refused): Refused => ({
+  ...refused,
+  facts: toMistakeFacts(refused.detail),
+});
+
+/**
+ * A row can hold the id of an event that has no receipt: format 1 had no receipts, or the app has
+ * imported the row. Only in the first case was the event applied, so an operator must decide.
+ */
+function findRowWithOwnId(
+  event: PlannedEvent,
+  failed: readonly FailedCondition[],
+): Refused | undefined {
+  const { write } =
+    failed.find(
+      ({ write, stored }) =>
+        write.item.Put && [stored?.event_id?.S, stored?.eventId?.S].includes(event.eventId),
+    ) ?? {};
+  if (write === undefined) return undefined;
+  const detail = `The row of ${write.table} that this event would write already holds this event's id, but the event has no receipt. It was probably applied, so discard it, unless the row was imported`;
+  return asMistake(refuseWrite(event, write, "business_conflict", detail));
+}
+
+function findLostAmount(event: PlannedEvent): Refused | undefined {
+  const write = event.writes.find(({ item }) => changesAmount(item));
+  if (write === undefined) return undefined;
+  const detail = `This event is superseded, but it also changes an amount in ${write.table}, which would be lost. Instead of unlessSuperseded(), read the row and leave out only the outdated write`;
+  return asMistake(refuseWrite(event, write, "definition_failed", detail));
 }
 
 /** Adds the write's position to `detail`, if the name of its table does not identify it. */
@@ -213,7 +252,7 @@ function findCompositeConflict(
       return !storedValue || !values.some((value) => isSameValue(value, storedValue));
     });
     if (differing === undefined) continue;
-    const detail = `The row of ${write.table} that this event would change has another ${differing.field} than its composite() states. So it is unknown whether the event is superseded`;
+    const detail = `The row of ${write.table} that this event would change has another ${differing.field} than its composite() states. So it is unknown whether the event is superseded. If you compare that attribute in where(), put all its conditions into one where()`;
     return refuseWrite(event, write, "business_conflict", detail);
   }
   return undefined;

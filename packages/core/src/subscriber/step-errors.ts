@@ -1,8 +1,9 @@
 // The errors of a handler's steps: `once`, `send` and `remember`. The errors that apps can throw
 // too are in base/errors.ts.
-import { GiveUp, NotYet, RetryAfter, WriteRefused } from "../base/errors.ts";
+import { DefinitionFault, GiveUp, NotYet, RetryAfter, WriteRefused } from "../base/errors.ts";
 import { markAsOwnError } from "../base/quoting.ts";
 import type { Retry } from "../recording/outcome.ts";
+import { SendRefused } from "../sending/outgoing-event.ts";
 
 /**
  * A handler may catch these, and still finish. A `GiveUp` here comes from the handler's own SQL
@@ -75,3 +76,10 @@ export class ResultRefused extends Error {
 
 /** The second call of `remember` was not made. The handler must not go on without it. */
 export class CalledTwice extends TypeError {}
+
+/** Whether Todoke has found a mistake in the handler's code. `once` and `send` wrap such an error. */
+export const isMistake = (error: unknown): boolean =>
+  error instanceof DefinitionFault ||
+  error instanceof ResultRefused ||
+  ((error instanceof SendRefused || error instanceof WriteRefused) &&
+    error.cause instanceof DefinitionFault);

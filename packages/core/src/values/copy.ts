@@ -1,5 +1,5 @@
 import { types } from "node:util";
-import { classifyValue, usesPrivateFields } from "./plain-data.ts";
+import { classifyValue, hasPrivateFields } from "./plain-data.ts";
 
 /**
  * Copies a value, so that one function of the app does not see what another one changes in it.
@@ -62,12 +62,6 @@ function createEmptyCopy(value: object): object | undefined {
   // A Buffer's own slice() would share its memory.
   if (types.isUint8Array(value)) return Uint8Array.prototype.slice.call(value);
   return kind === "map" ? new Map() : new Set();
-}
-
-function hasPrivateFields(value: object): boolean {
-  const prototype = Object.getPrototypeOf(value);
-  if (prototype === null || prototype === Array.prototype) return false;
-  return usesPrivateFields(prototype) || hasPrivateFields(prototype);
 }
 
 /** A hidden field is not read, because its getter can throw or be slow. */

@@ -3,57 +3,56 @@ import { types } from "node:util";
 import { type JsonEntry, stringifyJson } from "../base/json.ts";
 import { printable } from "../base/text.ts";
 import { redactKey } from "../diagnostics/payload-values.ts";
-import type { Warn, Warning } from "../diagnostics/warnings.ts";
-import { checkOwnFields, classifyValue } from "./plain-data.ts";
+import type { Warn } from "../diagnostics/warnings.ts";
+import { ContentLost, checkOwnFields, classifyValue, isReadAsBigint } from "./plain-data.ts";
 
-/** The warning about a value, without the value's place. */
-type Change = WithoutPlace<Warning>;
-type WithoutPlace<Variant> = Variant extends { place: string } ? Omit<Variant, "place"> : never;
-
-/** @returns how a value changes, or undefined if it does not */
-export type ChangeOf = (entry: JsonEntry) => Change | undefined;
+/** A further check of each value. `getPlace` returns what messages call it. */
+export type CheckEntry = (entry: JsonEntry, getPlace: () => string) => void;
 
 /**
- * Writes a value of the app as JSON, and warns of each part that does not arrive as it is. A value
- * with `toJSON()`, such as a date, has chosen its own form.
+ * Writes a value of the app as JSON. A value with `toJSON()`, such as a date, has chosen its own form.
  *
  * @param name what messages call the value
- * @param readersChange what changes when the receiver parses the text
- * @throws ContentLost if a part would become `{}`
+ * @throws ContentLost if a part would not arrive
  */
-export const toJsonText = (
-  value: unknown,
-  name: string,
-  warn?: Warn,
-  readersChange?: ChangeOf,
-): string =>
+export const toJsonText = (value: unknown, name: string, check?: CheckEntry): string =>
   stringifyJson(value, (entry) => {
-    const change = findChange(entry) ?? readersChange?.(entry);
-    if (change !== undefined) warn?.({ ...change, place: describePlace(entry, name) });
+    const getPlace = () => describePlace(entry, name);
+    const loss = findLoss(entry);
+    if (loss !== undefined) throw new ContentLost(getPlace(), loss.what, loss.advice);
+    check?.(entry, getPlace);
     // JSON writes `new Number(1)` as 1.
     if (classifyValue(entry.value) === "primitive" || types.isBoxedPrimitive(entry.value)) return;
-    checkOwnFields(entry.value, describePlace(entry, name), warn);
+    checkOwnFields(entry.value, getPlace());
   });
 
-/**
- * The text has no array index. With one, each element of a long array would get its own warning,
- * and use up the warnings of its event type.
- */
+/** JSON has one type of number, so the receiver reads a large integer as a bigint, whatever it was. */
+export const warnOfLargeNumbers =
+  (warn: Warn | undefined): CheckEntry =>
+  ({ value, original }, getPlace) => {
+    // With the app's own BigInt.prototype.toJSON, the `value` of a bigint can be a number.
+    if (typeof original !== "bigint" && isReadAsBigint(value))
+      warn?.({ code: "number_read_as_bigint", place: getPlace() });
+  };
+
+/** The text has no array index. With one, each element would get its own warning or group of dead letters. */
 function describePlace({ key, isElement }: JsonEntry, name: string): string {
   if (isElement) return `An element of an array in ${name}`;
   return key === "" ? name : `"${printable(redactKey(key), 50)}" in ${name}`;
 }
 
-const findChange: ChangeOf = ({ value, original, isElement }) => {
-  if (typeof value === "function") return { code: "function_left_out" };
-  if (typeof value === "symbol") return { code: "symbol_left_out" };
-  if (value === undefined && isElement) return { code: "undefined_as_null" };
+const CHECK_CALCULATION = "Check how it is calculated, or use null";
+
+function findLoss({ value, original }: JsonEntry): { what: string; advice: string } | undefined {
+  if (typeof value === "function")
+    return { what: "a function", advice: "Call it, or leave it out" };
+  if (typeof value === "symbol") return { what: "a symbol", advice: "Use a text" };
   if (typeof value === "number" && !Number.isFinite(value))
-    return { code: "invalid_as_null", what: String(value) };
+    return { what: String(value), advice: CHECK_CALCULATION };
   if (value === null && classifyValue(original) === "date")
-    return { code: "invalid_as_null", what: "Invalid Date" };
-  // A Buffer's toJSON() returns a plain object, which checkOwnFields() accepts.
-  if (classifyValue(original) === "bytes" && classifyValue(value) === "object")
-    return { code: "bytes_as_object" };
+    return { what: "an Invalid Date", advice: CHECK_CALCULATION };
+  // `value` is an object of numbers, also for a Buffer, whose toJSON() has returned it.
+  if (classifyValue(original) === "bytes" && typeof value === "object" && !Array.isArray(value))
+    return { what: "bytes", advice: "Convert them to a text, such as base64" };
   return undefined;
-};
+}

@@ -1,11 +1,10 @@
 // Decides whether a value of the app is plain data, which can be stored or sent without loss. Rows,
 // notifications, `send`, `remember` and copies all use this file.
-import { types } from "node:util";
+import { isDeepStrictEqual, types } from "node:util";
 import { DefinitionFault } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
 import { markAsOwnError } from "../base/quoting.ts";
 import { printable } from "../base/text.ts";
-import type { Warn, Warning } from "../diagnostics/warnings.ts";
 
 /**
  * `primitive` includes functions. `object` is an object without a class. A subclass of `Array`, `Date`,
@@ -29,9 +28,9 @@ export function classifyValue(value: unknown): Kind {
   return value instanceof Map ? "map" : "instance";
 }
 
-/** A value would be stored or sent as `{}`. */
+/** A value would be stored or sent without its content, or without a part of it. */
 export class ContentLost extends DefinitionFault {
-  /** For example `a Set` or `a promise`. */
+  /** For example `a Set` or `NaN`. */
   readonly what: string;
 
   constructor(
@@ -48,22 +47,22 @@ export class ContentLost extends DefinitionFault {
 }
 
 /**
- * Checks an object of which only the own, enumerable fields will be kept. An object that loses a part
- * only gets a warning, because programs can rely on the fields that are left.
+ * Checks a value of which only the own, enumerable fields will be kept.
  *
  * @param place what messages call the value
- * @throws ContentLost if nothing of it would be left
+ * @throws ContentLost if it has content outside those fields
  */
-export function checkOwnFields(value: unknown, place: string, warn?: Warn): void {
-  const description = describeOpaqueValue(value);
-  if (description !== undefined)
-    throw new ContentLost(
-      place,
-      description,
-      classifyValue(value) === "promise" ? AWAIT_IT : undefined,
-    );
-  const loss = warn && findPartialLoss(value, place);
-  if (loss) warn(loss);
+export function checkOwnFields(value: unknown, place: string): void {
+  assertNotOpaque(value, place);
+  const what = describeLossyInstance(value);
+  if (what !== undefined) throw new ContentLost(place, what);
+}
+
+/** @throws ContentLost if the value keeps all of its content outside its own fields */
+export function assertNotOpaque(value: unknown, place: string): void {
+  const what = describeOpaqueValue(value);
+  if (what === undefined) return;
+  throw new ContentLost(place, what, classifyValue(value) === "promise" ? AWAIT_IT : undefined);
 }
 
 const AWAIT_IT = "Await it. Where await is not allowed, as in write() and notify(), remove async";
@@ -78,29 +77,41 @@ export function describeOpaqueValue(value: unknown): string | undefined {
   if (types.isBoxedPrimitive(value) || Object.keys(asObject(value)).length > 0) return undefined;
   const tag = Object.prototype.toString.call(value).slice("[object ".length, -1);
   if (tag !== "Object") return `${/^[AEIO]/.test(tag) ? "an" : "a"} ${tag}`;
-  return usesPrivateFields(Object.getPrototypeOf(value))
-    ? "an object with only private fields"
-    : undefined;
+  return hasPrivateFields(asObject(value)) ? "an object with only private fields" : undefined;
 }
 
-/** @returns a warning if the value loses a part when only its own fields are kept */
-export function findPartialLoss(value: unknown, place: string): Warning | undefined {
+/**
+ * An instance whose class only adds methods is as good as a plain object.
+ *
+ * @returns e.g. `an instance of Money with private fields`, if its own fields are not the whole value
+ */
+function describeLossyInstance(value: unknown): string | undefined {
   const kind = classifyValue(value);
-  if (kind === "primitive") return undefined;
-  if (Array.isArray(value))
-    return hasNamedField(value) ? { code: "array_with_fields", place } : undefined;
-  if (kind === "bytes") return { code: "bytes_as_object", place };
-  if (kind !== "object") return { code: "class_instance", place, name: getClassName(value) };
-  const hidden = types.isProxy(value) ? undefined : findHiddenField(asObject(value));
-  return hidden ? { code: "hidden_field", place, field: printable(hidden, 50) } : undefined;
+  if (kind === "primitive" || kind === "array" || kind === "object") return undefined;
+  const instance = asObject(value);
+  const what = `an instance of ${getClassName(instance)}`;
+  if (isBuiltIn(instance)) return what;
+  if (hasPrivateFields(instance)) return `${what} with private fields`;
+  const inherited = listPrototypes(instance)
+    .flatMap((prototype) => Object.entries(Object.getOwnPropertyDescriptors(prototype)))
+    .find(([name, field]) => field.get && !Object.hasOwn(instance, name));
+  if (inherited) return `${what} with the getter ${printable(inherited[0], 50)}`;
+  // Such as a BigNumber, whose own fields are `s`, `e` and `c`.
+  const { toJSON } = instance;
+  const hasOtherForm =
+    typeof toJSON === "function" && !isDeepStrictEqual(toJSON.call(instance), { ...instance });
+  return hasOtherForm ? `${what} with toJSON()` : undefined;
 }
+
+/** These can have own fields, which are not their content. */
+const isBuiltIn = (value: object): boolean =>
+  types.isBoxedPrimitive(value) ||
+  types.isDate(value) ||
+  ArrayBuffer.isView(value) ||
+  Object.prototype.toString.call(value) === "[object Error]";
 
 export const getClassName = (instance: unknown): string =>
   printable(String(Object.getPrototypeOf(instance).constructor?.name || "a class"), 50);
-
-/** Named fields follow the indexes. The keys of a proxy are not read: see {@link classifyValue}. */
-const hasNamedField = (array: readonly unknown[]): boolean =>
-  !types.isProxy(array) && /\D/.test(Object.keys(array).at(-1) ?? "");
 
 /**
  * Whether a number is so large that its text is read back as a bigint. JavaScript prints 2 ** 60 as
@@ -109,13 +120,14 @@ const hasNamedField = (array: readonly unknown[]): boolean =>
 export const isReadAsBigint = (value: unknown): boolean =>
   typeof value === "number" && Math.abs(value) >= 2 ** 53 && Math.abs(value) < 1e21;
 
-/** Finds a field that is not enumerable. A hidden method does not count, because it is not content. */
-const findHiddenField = (object: object): string | undefined =>
-  Object.getOwnPropertyNames(object).find((name) => {
-    const field = Object.getOwnPropertyDescriptor(object, name);
-    return !field?.enumerable && typeof field?.value !== "function";
-  });
+/** Without the last one, which is `Object.prototype`. */
+function listPrototypes(value: object): object[] {
+  const prototype = Object.getPrototypeOf(value);
+  const isLast = prototype === null || Object.getPrototypeOf(prototype) === null;
+  return isLast ? [] : [prototype, ...listPrototypes(prototype)];
+}
 
 /** Only the source of a class shows its private fields. */
-export const usesPrivateFields = (prototype: object): boolean =>
-  String(prototype.constructor).includes("this.#");
+export const hasPrivateFields = (value: object): boolean =>
+  Object.getPrototypeOf(value) !== Array.prototype &&
+  listPrototypes(value).some((prototype) => String(prototype.constructor).includes("this.#"));

@@ -83,6 +83,7 @@ const LabelledFacts = z
     unknown_type: z.string(),
     stored_refusal: z.enum(storedRefusalStates),
     stored_result: z.literal(true),
+    mistake: z.literal(true),
   })
   .partial();
 

@@ -6,7 +6,14 @@ import * as z from "zod";
 import { die, isDue, noteFault } from "./faults.ts";
 import { FIXED } from "./note.ts";
 import { CONSUMER, filteredTypes, keys, Payload, RETRY_AFTER_SECONDS, types } from "./payload.ts";
-import { buildCountingWrites, buildUpdate, dynamodb, getLink, hasNote } from "./tables.ts";
+import {
+  asAnotherProgram,
+  buildCountingWrites,
+  buildUpdate,
+  dynamodb,
+  getLink,
+  hasNote,
+} from "./tables.ts";
 
 const TableName = getLink("Rows").name;
 
@@ -68,7 +75,8 @@ const stale = defineEvent({
     const pk = keys.changing(payload.id);
     const row = await get(TableName, { pk }, Counter);
     if (await isDue(payload, "row-changes")) {
-      await dynamodb.putItem({ TableName, Item: { pk: { S: pk }, n: { N: "1" } } });
+      const Item = { pk: { S: pk }, n: { N: "1" } };
+      await asAnotherProgram(() => dynamodb.putItem({ TableName, Item }));
       await noteFault(payload.id, "row-changes");
     }
     return row?.n ?? 0;

@@ -1,5 +1,6 @@
 // How the functions of the app of `npm run prove` use its two tables: `Rows` has the business rows,
 // and `Notes` records invocations and faults.
+import { AsyncLocalStorage } from "node:async_hooks";
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { marshall } from "@aws-sdk/util-dynamodb";
 import { Resource } from "sst";
@@ -15,9 +16,15 @@ export const dynamodb = new DynamoDB();
 export const getLink = (name: string): { name: string; value: string } =>
   Reflect.get(Resource, name);
 
+/**
+ * Runs a write as another program would. Todoke stops each write that belongs to a call of `load`,
+ * and the proof causes its faults from there.
+ */
+export const asAnotherProgram = AsyncLocalStorage.snapshot();
+
 export async function writeNote(pk: string, note: Note): Promise<void> {
   const Item = marshall({ pk, ...note }, { removeUndefinedValues: true });
-  await dynamodb.putItem({ TableName: getLink("Notes").name, Item });
+  await asAnotherProgram(() => dynamodb.putItem({ TableName: getLink("Notes").name, Item }));
 }
 
 export async function hasNote(pk: string): Promise<boolean> {

@@ -6,7 +6,7 @@ import {
   findNearestName,
   findUnknownNames,
   withNearestNames,
-} from "@todoke/core/diagnostics/unknown-names";
+} from "@todoke/core/base/unknown-names";
 import { findQuickRetriesFault } from "@todoke/core/subscriber/delivery";
 import { isPlain } from "./function-args.ts";
 

@@ -1,6 +1,6 @@
 // The mistakes in `sst.config.ts` that fail every deploy. After any other failure, the configuration
 // may only need AWS.
-import { withNearestNames } from "@todoke/core/diagnostics/unknown-names";
+import { withNearestNames } from "@todoke/core/base/unknown-names";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 import type { Declarations } from "./declarations.ts";
 

@@ -3,8 +3,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { limits } from "@todoke/core/base/limits";
+import type { KnownNames } from "@todoke/core/base/unknown-names";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
-import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { type DeliveryOptions, parseDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { findAlertsFault } from "@todoke/sweeper/alerts/settings";
 import { findHandlerFault } from "../args/handler.ts";

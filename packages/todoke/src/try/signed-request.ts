@@ -1,8 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { OrInCall } from "@todoke/core/base/in-call";
 import { stringifyJson } from "@todoke/core/base/json";
-import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
-import { findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
+import type { KnownNames } from "@todoke/core/base/unknown-names";
 import {
   type EndpointOptions,
   listEndpointOptionNames,
@@ -11,8 +10,8 @@ import {
 } from "@todoke/core/webhooks/endpoint";
 import type { ProviderName, TokenProviderName } from "@todoke/core/webhooks/providers";
 import { computeWebhookSignature } from "@todoke/core/webhooks/signature";
+import { assertSetupOptions } from "@todoke/lambda/options";
 import type { WebhookOptions } from "@todoke/lambda/webhook";
-import { collectWarnings } from "./test-warnings.ts";
 
 type HeaderValues = Readonly<Record<string, string>>;
 
@@ -107,9 +106,7 @@ export function signedRequest<Use extends string = "call">(
   >,
 ): Request {
   const names = { ...listEndpointOptionNames(options), ...OPTIONS };
-  collectWarnings(
-    findUnknownOptions({ name: "signedRequest", callee: signedRequest }, options, names),
-  );
+  assertSetupOptions("signedRequest", options, names);
   const endpoint = toEndpoint(name, options);
   const { url = "http://localhost/", id = randomUUID(), type, now = new Date(), headers } = options;
   const chosenProvider = options.provider ?? name;

@@ -5,7 +5,7 @@ import { createWarnings, type Warning, type Warnings } from "@todoke/core/diagno
  *
  * @param first the warnings about the call's own arguments, which are printed at once
  */
-export function collectWarnings(first: readonly Warning[]): {
+export function collectWarnings(first: readonly Warning[] = []): {
   readonly warn: Warnings;
   readonly warnings: readonly string[];
 } {

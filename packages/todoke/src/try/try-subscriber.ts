@@ -3,9 +3,8 @@ import type { InCall, OrInCall } from "@todoke/core/base/in-call";
 import { isJsonObject, parseStructure, stringifyJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { sleep } from "@todoke/core/base/time";
+import type { KnownNames } from "@todoke/core/base/unknown-names";
 import type { EventType } from "@todoke/core/definition/event";
-import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
-import { findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
@@ -23,7 +22,7 @@ import {
   optionsOfHandlers,
   type SubscriberOptions,
 } from "@todoke/lambda/create-subscriber";
-import { checkSubscriberOptions } from "@todoke/lambda/options";
+import { assertSetupOptions, checkSubscriberOptions } from "@todoke/lambda/options";
 import type { AppClient } from "./app-clients.ts";
 import type { Row, RowInput } from "./test-rows.ts";
 import { INBOX, type TestInput, type TestTables, withTestTables } from "./test-tables.ts";
@@ -76,7 +75,7 @@ export interface SubscriberTrial {
    * set.
    */
   readonly outcome: "done" | "skipped" | "failed";
-  /** The last delivery threw `GiveUp`, so the notification would be undelivered. */
+  /** The last delivery threw `GiveUp` or met a mistake, so the notification would be undelivered. */
   readonly givenUp?: true;
   /** One for each delivery that failed. */
   readonly errors: readonly string[];
@@ -121,11 +120,11 @@ export async function trySubscriber<
   // test needs neither, so this cancels the warning.
   optionsOfHandlers.get(subscriber)?.onTried?.();
   const call = { name: "trySubscriber", callee: trySubscriber };
-  const { warn, warnings } = collectWarnings([
-    ...(optionsOfHandlers.get(subscriber)?.warnings ??
-      checkSubscriberOptions(call, subscriberOptions, { needsInbox: false })),
-    ...findUnknownOptions(call, options, OPTIONS),
-  ]);
+  assertSetupOptions(call.name, options, OPTIONS);
+  const { warn, warnings } = collectWarnings(
+    optionsOfHandlers.get(subscriber)?.warnings ??
+      checkSubscriberOptions(call, subscriberOptions, { needsInbox: false }),
+  );
   const handler = findHandler(subscriberOptions.on, notification.eventType);
   if (handler === undefined) {
     throw new TypeError(`The subscriber has no handler for "${notification.eventType}" in on.`);

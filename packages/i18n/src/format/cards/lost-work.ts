@@ -7,11 +7,9 @@ import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
 
 const EFFECTS: Readonly<Record<string, Effect>> = {
-  unstable_id: "doubled",
+  late_write: "doubled",
   subscriber_renamed: "doubled",
   follow_up_id_changed: "doubled",
-  write_returned_nothing: "lost",
-  write_misspelled: "lost",
   handler_removed: "lost",
   failed_after_once: "lost",
   once_repeated: "lost",

@@ -153,7 +153,8 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   },
   subscriber_gave_up: {
     title: "The subscriber gave up",
-    means: "The subscriber threw `GiveUp`, so it is not retried automatically. The error says why.",
+    means:
+      "The subscriber threw `GiveUp`, or Todoke found a mistake in its code. It is not retried automatically. The error says why.",
     action: "Fix the cause, then send it again. Discard it if it is not needed.",
   },
   missed: {

@@ -146,7 +146,7 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   subscriber_gave_up: {
     title: "サブスクライバーが処理を断念",
     means:
-      "サブスクライバーが `GiveUp` を投げたため、自動では再送されません。理由はエラーに表示されます。",
+      "サブスクライバーが `GiveUp` を投げたか、コードに誤りが見つかったため、自動では再送されません。理由はエラーに表示されます。",
     action: "原因を解消してから再送してください。不要なら破棄してください。",
   },
   missed: {

@@ -6,17 +6,13 @@ export const actions = { "lost_work.mark_fixed": "処理の欠落を対応済み
 type Parts = Readonly<Partial<Record<string, string>>>;
 
 const buildWarningTexts = ({
-  key = "…",
+  step = "…",
   before = "…",
   after = "…",
   type = "…",
   name = "…",
 }: Parts): Record<LostWorkCode, string> => ({
-  unstable_id:
-    "eventId() が毎回違う ID を返すため、再配信のたびに書き込まれます。ID は生成せず、送信元の ID を返してください。",
-  write_returned_nothing:
-    "write() が何も返さないため、行が書き込まれません。書き込みか空の配列を返してください。",
-  write_misspelled: `定義に write() がなく、キー ${key} があるため、行が書き込まれません。名前を write に直してください。`,
+  late_write: `${step} が DynamoDB への書き込みを await せずに開始しました。トランザクションの外なので、再配信のたびに繰り返されます。書き込みは write() から返してください。`,
   subscriber_renamed: `サブスクライバーの名前が ${before} から ${after} に変わったため、処理済みのイベントが再び届くと二重に処理されます。名前を元に戻してください。`,
   handler_removed: "再試行中の通知が、ハンドラーの削除によりスキップされました。",
   follow_up_id_changed: `再試行で ${type} が前回と違う ID で送信されたため、両方が適用されます。ID は、通知と remember() の結果だけから作ってください。`,
