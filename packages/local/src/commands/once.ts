@@ -12,6 +12,7 @@ import {
   countUndelivered,
   type Ledger,
   readDeadLetters,
+  readMistakes,
   scanWaitingEvents,
   startLedger,
   writesDeadLetters,
@@ -68,6 +69,7 @@ export async function runOnce(
   const systems = target.components;
   const parts = systems.map((system) => ({ system, ledger: startLedger(system) }));
   const undeliveredBefore = await Promise.all(systems.map(countUndelivered));
+  const mistakesBefore = await readMistakes(systems);
   const timers = createTimerControl(
     target,
     parts.map(({ ledger }) => ledger),
@@ -112,10 +114,18 @@ export async function runOnce(
   const timerTimes = await timers.listTimes();
   const [nextTimerAt] = timerTimes;
   const { configurationError } = target.settings.app;
+  const undelivered =
+    sum(await Promise.all(systems.map(countUndelivered))) - sum(undeliveredBefore);
+  const mistakes = new Set(
+    [...(await readMistakes(systems))].flatMap(([id, text]) =>
+      mistakesBefore.has(id) ? [] : text,
+    ),
+  );
   return {
     sent: messagesWithCopies.length,
     ...addAccounts(countsOfParts),
-    undelivered: sum(await Promise.all(systems.map(countUndelivered))) - sum(undeliveredBefore),
+    undelivered,
+    ...(mistakes.size > 0 && { mistakes: [...mistakes].toSorted() }),
     timersWaiting: timerTimes.length,
     ...(nextTimerAt !== undefined && { nextTimerAt }),
     crashes: sum(systems.map(({ killed }) => killed)),

@@ -245,7 +245,7 @@ async function runOnceMode(flags: Flags, program: Program): Promise<number> {
     flags.json ? JSON.stringify(summary) : formatSummary(summary, log, command),
     process.stdout,
   );
-  return findBrokenGuarantees(summary).length === 0 ? 0 : 1;
+  return findBrokenGuarantees(summary).length > 0 || summary.mistakes ? 1 : 0;
 }
 
 async function runLiveMode(flags: Flags, app: App, program: Program): Promise<number> {

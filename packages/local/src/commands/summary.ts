@@ -8,6 +8,8 @@ export interface Summary extends Account {
   readonly sent: number;
   /** Notifications on which a subscriber used up its attempts. */
   readonly undelivered: number;
+  /** The mistakes that Todoke has found in the app's code. Missing if there is none. */
+  readonly mistakes?: readonly string[];
   /** Timers that are not sent yet, also those of earlier runs. */
   readonly timersWaiting: number;
   /** When the first of them is due, in ISO 8601. */
@@ -146,6 +148,7 @@ function formatConclusion(summary: Summary, logFile: string, command: string): s
       summary.lost > 0 ? " If you wrap the handler, await it and return its result." : "";
     return `Guarantees not kept: ${broken.join(", ")}. See ${logFile}.${advice}`;
   }
+  if (summary.mistakes) return formatMistakes(summary.mistakes, command);
   const { recorded, skipped, letters, undelivered } = summary;
   return [
     describeResult(summary),
@@ -160,4 +163,16 @@ function formatConclusion(summary: Summary, logFile: string, command: string): s
       ? [`To see ${letters > 0 ? "the dead letters" : "which"} on the dashboard, run ${command}.`]
       : []),
   ].join(" ");
+}
+
+const MAX_MISTAKES = 10;
+
+function formatMistakes(mistakes: readonly string[], command: string): string {
+  const omitted = mistakes.length - MAX_MISTAKES;
+  return [
+    `Todoke has refused work because of ${formatCount(mistakes.length, "mistake")} in your app:`,
+    ...mistakes.slice(0, MAX_MISTAKES).map((text) => `  ${printable(text, 600)}`),
+    ...(omitted > 0 ? [`  and ${omitted} more`] : []),
+    `To see the events on the dashboard, run ${command}.`,
+  ].join("\n");
 }
