@@ -4,7 +4,7 @@ import { root } from "@todoke/testing/root";
 import { expect, test } from "vitest";
 
 const HOOK =
-  /new AsyncLocalStorage|node:(async_hooks|diagnostics_channel|domain|inspector|v8)\b|\bsubscribe\("[a-z]+\.[\w.]+"|Atomics\.wait|process\.(emit\b|on\b|once\b|(add|prepend\w*)Listener|setUncaught)/g;
+  /new AsyncLocalStorage|node:(async_hooks|diagnostics_channel|domain|inspector|v8)\b|\bsubscribe\("[a-z]+\.[\w.]+"|Atomics\.wait|globalThis\.\w+ =(?= )|process\.(emit\b|on\b|once\b|(add|prepend\w*)Listener|setUncaught)/g;
 
 /** The other packages are programs with their own process, such as the local system and the lab. */
 const IN_AN_APPS_PROCESS =
@@ -23,14 +23,14 @@ test("only the files of core's hooks folder hook into Node", () => {
     "core/src/hooks/background-errors.ts": [...storage, "process.emit"],
     "core/src/hooks/current-handler.ts": storage,
     "core/src/hooks/current-trial.ts": storage,
-    "core/src/hooks/dynamodb-calls.ts": [
+    "core/src/hooks/dynamodb-writes.ts": [
       "node:async_hooks",
       "node:diagnostics_channel",
       "new AsyncLocalStorage",
       'subscribe("http.client.request.created"',
     ],
+    "core/src/hooks/earlier-clock.ts": ["globalThis.Date ="],
     "core/src/hooks/inside-remember.ts": storage,
-    "core/src/hooks/pause.ts": ["Atomics.wait"],
     "core/src/hooks/promises.ts": ["node:v8"],
     "core/src/hooks/sql-caller.ts": [
       "node:async_hooks",
