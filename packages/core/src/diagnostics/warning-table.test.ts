@@ -8,7 +8,7 @@ const read = (path: string): string => readFileSync(join(root, path), "utf8");
 const TABLE = "packages/core/src/diagnostics/warning-table.ts";
 const PAGE = "docs/warnings.md";
 
-/** The page's text for one group of the table, such as `writes`. */
+/** The page's text for one group of the table, such as `retries`. */
 function sectionOf(group: string): string {
   const [source = ""] = new RegExp(`^const ${group} = {$.*?^};`, "ms").exec(read(TABLE)) ?? [];
   const entries = source.matchAll(/^(?: {2}\/\*\*(.*?)\*\/\n)? {2}(\w+): \(/gms);

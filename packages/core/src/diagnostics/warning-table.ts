@@ -3,6 +3,9 @@
 //
 //   npm test -- warning-table.test --update
 //
+// Add a warning only if no result changes, or if Todoke cannot know in time. Refuse any other
+// mistake: see docs/adr/0031-mistakes-are-refused.md.
+//
 // Users filter their logs by the codes, so never rename one. A text must hold no payload.
 
 /** The variable parts of a text. */
@@ -20,7 +23,7 @@ const definitions = {
   /** Only for a registered type. See [batches](messages.md#types-batches-and-unwanted-events). */
   empty_split: () =>
     "split() returned an empty array for a message of this type, so it is deleted. Return undefined for messages that are not batches",
-  /** The write has started after the event was accepted, so it was too late to refuse the event. */
+  /** It has started too late to refuse the event. See [mistakes](dead-letters.md#mistakes-in-your-code). */
   late_write: ({ step }: Parts<"step">) =>
     `${step} has started a write to DynamoDB that it does not await. It is outside the transaction, and a redelivery repeats it. Return it from write() instead`,
   /**
@@ -29,30 +32,18 @@ const definitions = {
    */
   background_work_failed: ({ cause }: Parts<"cause">) =>
     `Asynchronous work of a schema or definition failed: ${cause}`,
-};
-
-const writes = {
   /** The event's result is the same. See [a busy row](recipes/busy-row.md). */
   not_mergeable: ({ write, why }: Parts<"write" | "why">) =>
     `${write} is in mergeable(), but cannot be merged, because ${why}. Change the write, or remove mergeable()`,
-};
-
-const reads = {
   /** See [numbers with many digits](configuration.md#numbers-with-many-digits). */
   get_rounds_number: ({ table, attribute }: Parts<"table" | "attribute">) =>
     `${table}.${attribute} holds a number with more digits than JavaScript has, and get() has rounded it. A decision or a calculation can be wrong. Read it with a schema and the option wrapNumbers`,
   /** ElectroDB refuses that bigint in a write. */
   get_returns_bigint: ({ table, attribute }: Parts<"table" | "attribute">) =>
     `${table}.${attribute} holds an integer beyond 2^53. get() returns a bigint, although the entity's type says number. Give the attribute the type any, or read the row with a schema`,
-};
-
-const notifications = {
   /** Only for an event that another has caused. See [chains that Todoke cannot count](recipes/chains.md). */
   notification_without_depth: () =>
     "The notification is too large to carry the depth of its chain, so Todoke cannot end a loop through it. Send less in notify()",
-};
-
-const values = {
   /** In a row, a notification or a payload of `send`. */
   number_read_as_bigint: ({ place }: Parts<"place">) =>
     `${place} is a number beyond 2^53, which is read as a bigint. It may be rounded already. Use a bigint or a text`,
@@ -193,10 +184,6 @@ const postgres = {
 
 export const WARNING_TEXTS = {
   ...definitions,
-  ...writes,
-  ...reads,
-  ...notifications,
-  ...values,
   ...subscribers,
   ...retries,
   ...postgres,

@@ -40,7 +40,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   invalid_event_id: {
     title: "Invalid event id",
     means:
-      "The id is missing, is a text such as `null` or `undefined`, exceeds 1,024 bytes, or has a control character.",
+      "The id is missing, changes on each delivery, contains a text such as `null` or `undefined`, exceeds 1,024 bytes, or has a control character.",
     action: "Correct the body, or fix `eventId` and redrive. Recorded events must keep their ids.",
   },
   invalid_text: {
@@ -51,7 +51,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   definition_failed: {
     title: "Our code failed on it",
     means:
-      "A function of the event definition threw an error or returned an invalid value, such as a promise or a notification with a `Map`.",
+      "A function of the event definition threw an error, or Todoke found a mistake in it. The error says which.",
     action: "Fix it, deploy, then redrive.",
   },
   notification_refused: {

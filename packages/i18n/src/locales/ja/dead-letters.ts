@@ -33,7 +33,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   invalid_event_id: {
     title: "イベント ID が不正",
     means:
-      "ID がないか、`null` や `undefined` などの文字列か、1,024 バイトを超えているか、制御文字を含んでいます。",
+      "ID がないか、配信のたびに変わるか、`null` や `undefined` などの文字列を含むか、1,024 バイトを超えているか、制御文字を含んでいます。",
     action:
       "本文を修正するか、`eventId` を直して再処理してください。記録済みイベントの ID は変えないでください。",
   },
@@ -45,7 +45,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   definition_failed: {
     title: "イベント定義のエラー",
     means:
-      "イベント定義の関数で例外が起きたか、戻り値が不正です（Promise や、`Map` を含む通知など）。",
+      "イベント定義の関数で例外が起きたか、誤りが見つかりました。内容はエラーに表示されます。",
     action: "修正をデプロイしてから再処理してください。",
   },
   notification_refused: {
