@@ -122,8 +122,8 @@ const tenMinutes = (now: number, counts: object) =>
   Array.from({ length: 10 }, (_, index) => buildMinute(now - (9 - index) * MINUTE, counts));
 
 const lostRows = {
-  code: "write_returned_nothing",
-  text: "write() returned nothing",
+  code: "late_write",
+  text: "load() has started a write to DynamoDB that it does not await",
   event_type: "order.paid",
   first_at: began,
   last_at: began,
@@ -340,8 +340,8 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
   [
     "lost_work",
     () => ({ lostWork: [lostRows] }),
-    "The consumer has lost work for order.paid",
-    "warning#lost write_returned_nothing order.paid",
+    "The consumer has doubled work for order.paid",
+    "warning#lost late_write order.paid",
   ],
   [
     "lost_work",

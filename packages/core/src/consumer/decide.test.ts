@@ -1,11 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { wrapInSnsEnvelope } from "@todoke/testing/queue-record";
-import { describe, expect, test } from "vitest";
+import { Entity } from "electrodb";
+import { describe, expect, test, vi } from "vitest";
 import * as z from "zod";
 import { type App, eventOf, resultsOf } from "../../test/receive.ts";
 import { NotYet } from "../base/errors.ts";
 import { unlessSuperseded } from "../definition/business-write.ts";
-import { createWarnings, formatWarning } from "../diagnostics/warnings.ts";
+import { formatWarning } from "../diagnostics/warnings.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 
 const event = { type: "t", data: { n: 1 } };
@@ -17,6 +18,29 @@ function notYet() {
   throw new NotYet("No invoice");
 }
 const row = { TableName: "T", Key: { pk: "a" } };
+const setting = (value: unknown) =>
+  writing({
+    Update: { ...row, UpdateExpression: "SET a = :a", ExpressionAttributeValues: { ":a": value } },
+  });
+const identifying = (identity: unknown): object => ({ identity: () => identity });
+
+class Price {
+  readonly currency = "JPY";
+  readonly #yen = 5;
+  yen() {
+    return this.#yen;
+  }
+}
+
+const Shirt = new Entity(
+  {
+    model: { service: "shop", entity: "shirt", version: "1" },
+    attributes: { id: { type: "string" }, at: { type: "number" }, sizes: { type: "any" } },
+    indexes: { byId: { pk: { field: "pk", composite: ["id"] } } },
+  },
+  { table: "T" },
+);
+const shirt = { id: "a" };
 
 test.each<[string, object]>([
   ["its result is a promise", { notify: async () => ({}) }],
@@ -30,6 +54,23 @@ test.each<[string, object]>([
   ["body is a number", notifying({ body: 5 })],
   ['"tags" in body is a Set', notifying({ body: { list: [{ tags: new Set("a") }] } })],
   ['"ids" in body is an Array Iterator', notifying({ body: { ids: [1].values() } })],
+  ["would not be published: message", notifying({ message: "paid" })],
+  ["would not be published: yen", notifying({ yen: 1, body: { yen: 2 } })],
+  ["its result is a number", notifying(0)],
+  ["its result is a string", notifying("")],
+  ["body is a number", notifying({ body: 0 })],
+  ["body is an array", notifying({ body: [1] })],
+  ["with toJSON()", notifying({ body: Object.create({ toJSON: () => ({ yen: 5 }) }) })],
+  ["body has its own event_id", notifying({ body: { event_id: "concert-7" } })],
+  ['"total" in body is NaN', notifying({ body: { total: Number.NaN } })],
+  ['"at" in body is an Invalid Date', notifying({ body: { at: new Date("") } })],
+  ['"at" in body is a function', notifying({ body: { at: Date.now } })],
+  ["identity() failed: It returned null", identifying(null)],
+  ["It returned only missing fields", identifying({ total: undefined })],
+  ["It returned a promise", { identity: async () => 1 }],
+  ["It returned a Date", identifying({ at: new Date() })],
+  ["It returned a function", identifying({ at: Date.now })],
+  ["It returned an object with private fields", identifying({ price: new Price() })],
   ["attributes is a Map", notifying({ attributes: new Map([["a", "b"]]) })],
   ["T.value is a promise", storing(Promise.resolve(1))],
   ["T.value is a URL", storing(new URL("https://shop.example"))],
@@ -67,7 +108,18 @@ test.each<[string, object]>([
   ["has the field Condition,", writing({ Delete: { ...row, Condition: "a" } })],
   ["has no TableName", writing({ Delete: { Key: row.Key } })],
   ["Use plain values", writing({ Put: { TableName: "T", Item: { pk: { S: "a" } } } })],
-  ["has AttributeUpdates", writing({ params: () => ({ ...row, AttributeUpdates: {} }) })],
+  ["Use plain values", setting({ S: "a" })],
+  ["Use plain values", setting({ M: { size: { N: "1" } } })],
+  ["write() failed: It returned nothing", { write() {} }],
+  ["has a Key and no action", writing({ params: () => row })],
+  ["has a Key and no action", writing({ params: () => ({ ...row, AttributeUpdates: {} }) })],
+  [
+    "has the field Expected",
+    writing({ params: () => ({ TableName: "T", Item: {}, Expected: {} }) }),
+  ],
+  ["has no condition of yours", writing(unlessSuperseded({ Delete: row }))],
+  ["has no condition of yours", writing(unlessSuperseded(Shirt.patch(shirt).set({ at: 2 })))],
+  ["has no condition of yours", writing(unlessSuperseded(Shirt.remove(shirt)))],
   [
     "RangeError: Invalid time value",
     { schema: z.any().transform(() => new Date("").toISOString()) },
@@ -105,88 +157,142 @@ test("a row that is nested too deeply is refused with that cause", () => {
   );
 });
 
-test.each([null, undefined, Number.NaN, {}])("the text of %s is not an event id", (id) => {
-  expect(resultsOf({ eventId: () => `${id}` }, event)[0]).toMatch(/^invalid_event_id/);
+test.each<[string, object]>([
+  ["a key beside body that the body has too", notifying({ yen: 1, body: { yen: 1 } })],
+  ["a key beside body without a value", notifying({ message: undefined })],
+  ["0 and an array in fields of body", notifying({ body: { yen: 0, lines: [1] } })],
+  ["an empty array as body", notifying({ body: [] })],
+  ["the event's own id in body", notifying({ body: { event_id: "e-1" } })],
+  [
+    "toJSON() in fields",
+    notifying({ body: { at: new Date(), link: new URL("https://a.example") } }),
+  ],
+  ["a text as an attribute", notifying({ attributes: { yen: "5" } })],
+  ["an identity with one missing field", identifying({ total: undefined, n: 1 })],
+  ["an identity with a time as a text", identifying({ at: "2026-05-20" })],
+  ["ignore() that returns false", { ignore: () => false }],
+  ["ignore() that returns undefined", { ignore: () => undefined }],
+  ["no writes", writing()],
+  ["a stated delete", writing({ Delete: row })],
+  ["a field without a value", writing({ Delete: { ...row, Expected: undefined } })],
+  ["a map that only has the key M", setting({ M: "sold out" })],
+  ["a Map with the key S", setting(new Map([["S", "a"]]))],
+  ["ElectroDB's map with the key S", writing(Shirt.update(shirt).set({ sizes: { S: "a" } }))],
+  [
+    "unlessSuperseded() with patch() and where()",
+    writing(
+      unlessSuperseded(
+        Shirt.patch(shirt)
+          .set({ at: 2 })
+          .where(({ at }, { lt }) => lt(at, 2)),
+      ),
+    ),
+  ],
+  [
+    "unlessSuperseded() with remove() and where()",
+    writing(unlessSuperseded(Shirt.remove(shirt).where(({ at }, { lt }) => lt(at, 2)))),
+  ],
+  ["unlessSuperseded() with create()", writing(unlessSuperseded(Shirt.create(shirt)))],
+])("accepts without a warning: %s", (_, app) => {
+  const warn = vi.fn();
+  expect(eventOf({ ...app, warn }, event).eventId).toBe("e-1");
+  expect(warn).not.toHaveBeenCalled();
 });
 
-describe("warnings", () => {
-  function warningsOf(app: App): string[] {
-    const warnings: string[] = [];
-    const warn = createWarnings(({ text }) => warnings.push(text));
-    eventOf({ ...app, warn }, event);
-    eventOf({ ...app, warn }, event);
-    return warnings;
-  }
-  const keyedBy = (...names: ("recordedAt" | "eventId")[]): App => ({
-    write: (_, context) => [
+test("notify() publishes nothing if it returns false", () => {
+  expect(eventOf(notifying(false), event).notification).toBeUndefined();
+});
+
+test.each([
+  [undefined, "is undefined"],
+  [null, "is null"],
+  [5, "is not a string"],
+])("an attribute that is %s is refused by its name", (shop, fault) => {
+  expect(resultsOf(notifying({ attributes: { shop } }), event)[0]).toMatch(
+    new RegExp(`^notification_refused: .*"shop" ${fault}`),
+  );
+});
+
+test.each([null, undefined])("an empty payload can have the identity %s", (identity) => {
+  expect(resultsOf(identifying(identity), { type: "t", data: {} })).toEqual(["{}"]);
+});
+
+test.each<object>([{ ignore: async () => true }, { ignore: () => "yes" }])(
+  "an event is refused if ignore() returns no boolean (%#)",
+  (app) => {
+    for (const type of ["t", "unknown"])
+      expect(resultsOf(app, { ...event, type })[0]).toMatch(/^definition_failed: .*not a boolean/);
+  },
+);
+
+describe("an event id", () => {
+  const byId: App = { eventId: (payload) => Object(payload).id };
+
+  test.each([null, undefined, Number.NaN, {}])("cannot be the text of %s", (id) => {
+    expect(resultsOf({ eventId: () => `${id}` }, event)[0]).toMatch(/^invalid_event_id/);
+  });
+
+  test.each(["undefined", "null", "NaN", "[object Promise]"])("cannot contain %s", (word) => {
+    expect(resultsOf({ eventId: () => `shop#${word}` }, event)[0]).toContain(
+      `invalid_event_id: The event id contains "${word}"`,
+    );
+  });
+
+  test("can contain such a word if the producer has sent it, or as a part of another", () => {
+    const file = { type: "t", data: { id: "undefined.png" } };
+    expect(eventOf(byId, file).eventId).toBe("undefined.png");
+    expect(eventOf({ eventId: () => "annulled-7" }, event).eventId).toBe("annulled-7");
+  });
+
+  test("cannot contain null just because a longer word of the message does", () => {
+    const app: App = { eventId: (payload) => `order-${Object(payload).id}` };
+    const annulled = { type: "t", data: { id: null, status: "annulled" } };
+    expect(resultsOf(app, annulled)[0]).toMatch(/^invalid_event_id/);
+  });
+
+  const UNSTABLE = /^invalid_event_id: The event gets another id each time.*\.ts:\d+\)$/;
+
+  test.each<[string, App]>([
+    ["a random value", { eventId: () => randomUUID() }],
+    ["Date.now()", { eventId: () => Date.now() }],
+    ["today's date", { eventId: () => `report-${new Date().toISOString().slice(0, 10)}` }],
+    ["a schema's default", { ...byId, schema: z.object({ id: z.string().default(randomUUID) }) }],
+    ["split()", { ...byId, split: () => [{ type: "t", data: { id: randomUUID() } }] }],
+  ])("cannot change with each delivery: %s", (_, app) => {
+    expect(resultsOf(app, event)).toEqual([expect.stringMatching(UNSTABLE)]);
+  });
+
+  test("is tested for each event, not only for the first", () => {
+    const app: App = { eventId: (payload) => Object(payload).id ?? randomUUID() };
+    expect(resultsOf(app, [{ type: "t", data: { id: "a" } }, event])).toEqual([
+      '{"id":"a"}',
+      expect.stringMatching(UNSTABLE),
+    ]);
+  });
+
+  test.each<[string, App]>([
+    ["a schema's constant default", { schema: z.object({ id: z.string().default("a") }) }],
+    ["split()", { split: () => [{ type: "t", data: { id: "a" } }] }],
+    [
+      "a schema that refuses a time in the future",
       {
-        params: () => ({
-          ...row,
-          Key: { pk: names.map((name) => context[name]).join() },
-          UpdateExpression: "REMOVE a",
-        }),
+        schema: z
+          .object({ at: z.number().refine((at) => at <= Date.now()) })
+          .transform(() => ({ id: "a" })),
       },
     ],
+  ])("can come from %s", (_, app) => {
+    const recent = { type: "t", data: { at: Date.now() } };
+    expect(eventOf({ ...byId, ...app }, recent).eventId).toBe("a");
   });
+});
 
-  test.each<[string, object]>([
-    ["not published: message", notifying({ message: "paid" })],
-    ["returned no object", notifying(false)],
-    ["body is an array", notifying({ body: [1] })],
-    ["its own event_id", notifying({ body: { event_id: "concert-7" } })],
-    ['"total" in body is NaN', notifying({ body: { total: Number.NaN } })],
-    ['"at" in body is Invalid Date', notifying({ body: { at: new Date("") } })],
-    ['"at" in body is a function', notifying({ body: { at: Date.now } })],
-    ['contains "undefined"', { eventId: () => "shop#undefined" }],
-    ["another id each time", { eventId: () => randomUUID() }],
-    ["another id each time", { eventId: () => Date.now() }],
-    ['contains "[object Promise]"', { eventId: () => `a/${Promise.resolve()}` }],
-    ["only missing fields", { identity: () => ({ total: undefined }) }],
-    ["has no condition", writing(unlessSuperseded({ Delete: row }))],
-    ["identity() returned null", { identity: () => null }],
-    ["identity() returned a promise", { identity: async () => 1 }],
-    ["identity() returned a Date", { identity: () => ({ at: new Date() }) }],
-    ["sent as a delete", writing({ params: () => row })],
-    [
-      "has the field Expected",
-      writing({ params: () => ({ TableName: "T", Item: {}, Expected: {} }) }),
-    ],
-    ["write() returned nothing", { write() {} }],
-    ["does not use: writes", { writes: [] }],
-    [
-      "starts asynchronous work",
-      {
-        write() {
-          void Promise.resolve();
-          return [];
-        },
-      },
-    ],
-    ["Add eventId to the key", keyedBy("recordedAt")],
-    ["Only true ignores", { ignore: async () => true }],
-  ])("suspicious code keeps working, with one warning: %s", (text, app) => {
-    expect(warningsOf(app)).toEqual([expect.stringContaining(text)]);
-  });
-
-  test.each([
-    notifying({ body: { event_id: "e-1", at: new Date(), link: new URL("https://shop.example") } }),
-    writing({ Delete: row }),
-    keyedBy("recordedAt", "eventId"),
-    { eventId: () => "annulled-7" },
-  ])("ordinary code gets none (%#)", (app) => {
-    expect(warningsOf(app)).toEqual([]);
-  });
-
-  test("split() deletes a message of a registered type", () => {
-    const warnings: string[] = [];
-    expect(
-      resultsOf(
-        { split: () => [], warn: (warning) => warnings.push(formatWarning(warning)) },
-        event,
-      ),
-    ).toEqual(["ignored"]);
-    expect(warnings).toEqual([expect.stringContaining("empty array")]);
-  });
+test("a warning says that split() deletes a message of a registered type", () => {
+  const warnings: string[] = [];
+  expect(
+    resultsOf({ split: () => [], warn: (warning) => warnings.push(formatWarning(warning)) }, event),
+  ).toEqual(["ignored"]);
+  expect(warnings).toEqual([expect.stringContaining("empty array")]);
 });
 
 describe("a resend", () => {

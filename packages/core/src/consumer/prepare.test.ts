@@ -152,9 +152,16 @@ describe("payloads that arrive as text", () => {
   const cloud = (data_base64: string) => ({ specversion: "1.0", type: "t", data_base64 });
   const tick = { "detail-type": "t", detail: '{"n":1}' };
 
-  test("data_base64 is decoded, unless the schema accepts the text", () => {
+  test("data_base64 is decoded, unless the schema accepts only the text", () => {
     expect(resultsOf({}, cloud("eyJuIjoxfQ=="))).toEqual(['{"n":1}']);
     expect(resultsOf({ schema: z.string() }, cloud("eyJuIjoxfQ=="))).toEqual(['"eyJuIjoxfQ=="']);
+  });
+
+  test("with a schema that accepts both forms, data_base64 is decoded if both give one id", () => {
+    const schema = z.unknown();
+    const eventId = (payload: unknown) => typeof payload;
+    expect(resultsOf({ schema }, cloud("eyJuIjoxfQ=="))).toEqual(['{"n":1}']);
+    expect(resultsOf({ schema, eventId }, cloud("eyJuIjoxfQ=="))).toEqual(['"eyJuIjoxfQ=="']);
   });
 
   test.each([btoa("no JSON"), btoa('{"n":"\xff"}'), "eyJu!IjoxfQ=="])(
@@ -253,18 +260,21 @@ test.each([
   ["shopify.orders/paid", "shopify.orders/create", false],
   ["github.pull_request", "github.pull_request_review", false],
   ["stripe.customer", "stripe.customer.source.created", false],
-])("beside %s, a wildcard that ignores %s warns: %s", (defined, type, warns) => {
-  const warningsOf = (names: { type: string; aliases?: string[] }, ...named: string[]) => {
-    const warnings: unknown[] = [];
-    const ignore = ["stripe.*", "github.*", "shopify.*", ...named];
-    receive({ ...names, ignore, warn: (one) => warnings.push(one) }, { type });
-    return warnings;
-  };
-  const expected = warns ? [{ code: "ignored_similar_type", type, defined }] : [];
-  expect(warningsOf({ type: defined })).toEqual(expected);
-  expect(warningsOf({ type: "other", aliases: [defined] })).toEqual(expected);
-  expect(warningsOf({ type: defined }, type)).toEqual([]);
-});
+])(
+  "beside %s, %s under a wildcard is refused until ignore lists it: %s",
+  (defined, type, isRefused) => {
+    const resultOf = (names: App, ...listed: string[]) =>
+      resultsOf(
+        { ...names, ignore: ["stripe.*", "github.*", "shopify.*", ...listed] },
+        { type },
+      )[0];
+    const refusal = `unknown_type: "${type}" is not registered, but "${defined}" is`;
+    const expected = isRefused ? expect.stringContaining(refusal) : "ignored";
+    expect(resultOf({ type: defined })).toEqual(expected);
+    expect(resultOf({ type: "other", aliases: [defined] })).toEqual(expected);
+    expect(resultOf({ type: defined }, type)).toBe("ignored");
+  },
+);
 
 test("an app with a definition for SubscriptionConfirmation gets it", () => {
   const body = { Type: "SubscriptionConfirmation", SubscribeURL: "https://sns.example/" };

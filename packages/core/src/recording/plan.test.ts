@@ -1,6 +1,6 @@
 import { Entity } from "electrodb";
 import { expect, test } from "vitest";
-import type { BusinessWrite } from "../definition/event.ts";
+import { ACTION, type BusinessWrite } from "../definition/business-write.ts";
 import type { NewRow } from "../inbox/entity.ts";
 import { bytesOf, planWrites } from "./plan.ts";
 
@@ -42,7 +42,7 @@ const putSeat = (hall: unknown, seat: unknown, note = ""): BusinessWrite => ({
   params: () => ({ TableName: "Seats", Item: { hall, seat, note } }),
 });
 const deleteSeat = (hall: unknown, seat: unknown): BusinessWrite => ({
-  params: () => ({ TableName: "Seats", Key: { seat, hall } }),
+  params: () => ({ TableName: "Seats", Key: { seat, hall }, [ACTION]: "Delete" }),
 });
 const visit = { customerId: "c-7", at: "monday" };
 const accepted = { receipt: "included", keep: false };

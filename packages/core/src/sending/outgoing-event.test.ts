@@ -69,6 +69,12 @@ test.each<[RegExp, unknown, SendOptions?]>([
   [/attribute "a b"/, valid, { attributes: { "a b": "1" } }],
   [/attribute "empty"/, valid, { attributes: { empty: "" } }],
   [/11 attributes/, valid, { attributes: eleven }],
+  [
+    /does not use: delay \(did you mean delaySeconds\?\).*Nothing was sent/,
+    valid,
+    Object({ delay: 5 }),
+  ],
+  [/options of send\(\) are not an object/, valid, Object(["Billing"])],
   [/group must be/, valid, { group: "" }],
   [
     /delaySeconds is 901. SQS accepts a whole number from 0 to 900\. .*docs\/timers\.md$/,
@@ -103,21 +109,9 @@ test("a refusal has the index of each refused payload", () => {
   expect(refusalOf({})).toThrow(expect.objectContaining({ indexes: [0] }));
 });
 
-test("only an unknown option is reported, and none fails a send without warnings", () => {
-  const warnings: object[] = [];
-  const options = {
-    envelope: {},
-    attributes: {},
-    group: "g",
-    to: "Billing",
-    delaySeconds: 0,
-    delay: 5,
-  };
-  toOutgoingEvents(paid, { id: "a" }, options, (warning) => warnings.push(warning));
-  expect(warnings).toEqual([
-    { code: "unknown_send_options", names: "delay (did you mean delaySeconds?)" },
-  ]);
-  expect(toOutgoingEvents(paid, { id: "a" }, options)).toHaveLength(1);
+test("every known option is accepted, and an unknown one without a value", () => {
+  const known = { envelope: {}, attributes: {}, group: "g", to: "Billing", delaySeconds: 0 };
+  expect(toOutgoingEvents(paid, valid, Object({ ...known, delay: undefined }))).toHaveLength(1);
 });
 
 test.each([undefined, null])("a group that is %s is no group of the app", (group) => {

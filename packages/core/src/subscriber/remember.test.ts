@@ -3,10 +3,9 @@ import { Attempt } from "./attempt.ts";
 import { createRemember } from "./remember.ts";
 
 function memory(store: () => Promise<void>, timeLeft = 30_000) {
-  const warn = vi.fn();
   const pauses = { sleep: async () => {}, random: () => 0 };
-  const attempt = new Attempt({ noteStep() {}, store } as never, warn);
-  return { warn, remember: createRemember(attempt, () => timeLeft, pauses) };
+  const attempt = new Attempt({ noteStep() {}, store } as never, vi.fn());
+  return { remember: createRemember(attempt, () => timeLeft, pauses) };
 }
 
 test.each([
@@ -18,17 +17,17 @@ test.each([
   expect(store).toHaveBeenCalledTimes(tries);
 });
 
-test.each([
-  [5n, []],
-  [2n ** 60n + 1n, [[{ code: "bigint_rounded" }]]],
-])("the app's toJSON of %s is reported only if it rounds", async (value, warnings) => {
+test("the app's toJSON of a bigint is used, and the result is refused if that rounds it", async () => {
   Object.assign(BigInt.prototype, {
     toJSON(this: bigint) {
       return Number(this);
     },
   });
   onTestFinished(() => void Reflect.deleteProperty(BigInt.prototype, "toJSON"));
-  const { remember, warn } = memory(async () => {});
-  await remember(() => ({ value }));
-  expect(warn.mock.calls).toMatchObject(warnings);
+  const remember = (value: bigint) => memory(async () => {}).remember(() => ({ value }));
+  expect(await remember(5n)).toEqual({ value: 5 });
+  await expect(remember(2n ** 60n + 1n)).rejects.toMatchObject({
+    name: "ResultRefused",
+    message: expect.stringContaining("BigInt"),
+  });
 });

@@ -79,8 +79,16 @@ const special = fc.oneof(
   small.map((cents) => new Fee(cents)),
   small.map((count) => new Tally([["a", count]])),
   small.map((count) => new Map([[count, "a"]])),
+  small.map(
+    (count) =>
+      new Map<unknown, string>([
+        [count, "a"],
+        [`${count}`, "b"],
+      ]),
+  ),
   small.map((count) => new Set(["a", count])),
-  small.map((count) => Object.defineProperty({ id: 1 }, "content", { get: () => count })),
+  small.map((count) => Object.defineProperty({ id: 1 }, "hidden", { get: () => count })),
+  small.map((total) => Object.assign([1, 2], { total })),
 );
 const nested = (leaf: fc.Arbitrary<unknown>) =>
   fc.oneof(
@@ -89,13 +97,18 @@ const nested = (leaf: fc.Arbitrary<unknown>) =>
     leaf.map((inner) => ({ lines: [{ inner }] })),
   );
 
-/** The forms that the manual names for a boundary. They are no change. */
+/**
+ * The forms that the manual names for a boundary. They are no change. Nor is it one that a field which
+ * is not enumerable, or a named field of an array, is left out.
+ */
 interface Forms {
   /** A date becomes its ISO text. */
   readonly hasDateTexts?: true;
   /** A whole number is a number or a bigint, by its size. */
   readonly hasOneNumberType?: true;
-  /** A Map becomes an object. */
+  /** As in JSON, a small bigint becomes a number, and undefined in an array becomes null. */
+  readonly isJson?: true;
+  /** A Map becomes an object, with texts as keys. */
   readonly hasMapObjects?: true;
 }
 
@@ -105,10 +118,13 @@ function observe(value: unknown, forms: Forms): unknown {
   if (value instanceof NumberValue)
     return forms.hasOneNumberType ? number(value) : { exact: `${value}` };
   if (typeof value === "bigint" && forms.hasOneNumberType) return number(value);
+  if (typeof value === "bigint" && forms.isJson && Number.isSafeInteger(Number(value)))
+    return Number(value);
   if (typeof value === "number" && forms.hasOneNumberType) return number(value);
   // 0 and -0 are one number.
   if (typeof value !== "object" || value === null) return value === 0 ? 0 : value;
-  if (Array.isArray(value)) return value.map(part);
+  if (Array.isArray(value))
+    return Array.from(value, (one) => part(forms.isJson ? (one ?? null) : one));
   if (value instanceof Uint8Array) return { bytes: [...value] };
   if (value instanceof Set) return { set: [...value].map(part) };
   if (value instanceof Date && forms.hasDateTexts) return value.toJSON() ?? "invalid";
@@ -119,7 +135,7 @@ function observe(value: unknown, forms: Forms): unknown {
     class: isMapObject ? "Object" : value.constructor.name,
     time: value instanceof Date ? value.getTime() : undefined,
     content: isMapObject ? undefined : part(Reflect.get(value, "content")),
-    entries: entries.map(([key, one]) => [key, part(one)]),
+    entries: entries.map(([key, one]) => [isMapObject ? String(key) : key, part(one)]),
   };
 }
 
@@ -131,7 +147,7 @@ const event = defineEvent({
   eventId: ({ id }) => id,
 });
 
-function store(value: unknown, warn: Warn) {
+function store(value: unknown, warn?: Warn) {
   const params = () => ({ TableName: "Scales", Item: { id: "1", value } });
   return fromBusinessWrite({ params }, {}, warn).item.Put?.Item ?? {};
 }
@@ -163,14 +179,14 @@ const boundaries: [name: string, Cross, Forms][] = [
       );
       return Object(readNotification(body, { event_id: "1", event_type: "t" })?.body).value;
     },
-    { hasDateTexts: true },
+    { isJson: true, hasDateTexts: true },
   ],
   [
     "send",
     (value, warn) =>
       Object(toOutgoingEvents(event, { id: "1", value }, {}, warn).map(parseOutgoingPayload)[0])
         .value,
-    { hasDateTexts: true, hasOneNumberType: true },
+    { isJson: true, hasDateTexts: true, hasOneNumberType: true },
   ],
   [
     "remember",
@@ -184,69 +200,92 @@ const boundaries: [name: string, Cross, Forms][] = [
       const time = { sleep: async () => {}, random: Math.random };
       return createRemember(new Attempt(claim, warn), () => 30_000, time)(() => value);
     },
-    { hasDateTexts: true },
+    { isJson: true, hasDateTexts: true },
   ],
   ["a copy between functions", copyValue, {}],
 ];
 
+/** The exception: a number with more digits than a double has. The last two come from `get` alone. */
+const NUMBER_WARNINGS = ["number_read_as_bigint", "get_rounds_number", "get_returns_bigint"];
+
 describe.each(boundaries)("%s", (_, cross, forms) => {
   async function tryValue(value: unknown) {
-    const told: string[] = [];
+    const warnings: string[] = [];
     try {
-      const arrived = await cross(value, (warning) => told.push(formatWarning(warning)));
-      return {
-        told,
-        isUnchanged: isDeepStrictEqual(observe(arrived, forms), observe(value, forms)),
-      };
+      const arrived = await cross(value, ({ code }) => warnings.push(code));
+      const isUnchanged = isDeepStrictEqual(observe(arrived, forms), observe(value, forms));
+      return { warnings, result: isUnchanged ? "unchanged" : "changed" };
     } catch (error) {
       // Any other error is a crash, which tells the user nothing.
       expect(String(error)).toMatch(/^(DefinitionFault|SendRefused|ResultRefused): /);
-      return { told: [String(error)], isUnchanged: false };
+      return { warnings, result: "refused" };
     }
   }
 
-  test("a value arrives unchanged, or the user is told", async () => {
+  test("a value arrives unchanged, or is refused", async () => {
     const property = fc.asyncProperty(nested(special), async (value) => {
-      const { told, isUnchanged } = await tryValue(value);
-      return isUnchanged || told.length > 0;
+      const { warnings, result } = await tryValue(value);
+      expect(NUMBER_WARNINGS).toEqual(expect.arrayContaining(warnings));
+      if (warnings.length === 0) expect(result).not.toBe("changed");
     });
     await fc.assert(property, { seed: 4, numRuns: 600 });
   });
 
   test("ordinary data arrives without a warning", async () => {
     const property = fc.asyncProperty(nested(ordinary), async (value) => {
-      expect(await tryValue(value)).toEqual({ told: [], isUnchanged: true });
+      expect(await tryValue(value)).toEqual({ warnings: [], result: "unchanged" });
     });
     await fc.assert(property, { seed: 4, numRuns: 200 });
   });
 });
 
-test("a long list uses up only one warning", () => {
-  const warnings = new Set<string>();
-  const parcels = [new Parcel(1), new Parcel(2)];
-  store(parcels, (warning) => warnings.add(formatWarning(warning)));
-  toOutgoingEvents(event, { id: "1", parcels }, {}, (warning) =>
-    warnings.add(formatWarning(warning)),
+const send = (value: unknown, warn?: Warn) => toOutgoingEvents(event, { id: "1", value }, {}, warn);
+const notify = (content: object) => buildNotification({ eventId: "1", eventType: "t" }, content);
+
+test.each<[string, unknown, string]>([
+  ["a hidden field", Object.defineProperty({ id: 1 }, "hidden", { value: 2 }), '{"id":1}'],
+  ["a named field of an array", Object.assign([1, 2], { total: 3 }), "[1,2]"],
+  ["undefined in an array", [undefined, 1], "[null,1]"],
+  ["a small bigint", 3n, "3"],
+  [
+    "an instance without getters",
+    new (class {
+      id = 1;
+      describe() {}
+    })(),
+    '{"id":1}',
+  ],
+])("%s is ordinary JSON", (_, value, json) => {
+  expect(notify({ body: { value } }).body).toBe(
+    `{"event_id":"1","event_type":"t","value":${json}}`,
   );
+});
+
+test("a row stores the keys of a Map as texts, and refuses undefined that would move an element", () => {
+  expect(store(new Map([[7, "a"]])).value).toEqual({ M: { 7: { S: "a" } } });
+  expect(store(["a", undefined]).value).toEqual({ L: [{ S: "a" }] });
+  expect(() => store([undefined, "a"])).toThrow("Scales.value holds undefined");
+});
+
+test("a long list of numbers beyond 2^53 uses up only one warning", () => {
+  const warnings = new Set<string>();
+  for (const cross of [store, send])
+    cross([2 ** 60, 2 ** 61], (warning) => warnings.add(formatWarning(warning)));
   expect([...warnings]).toEqual([
-    expect.stringMatching(/^Scales\.value\[\] is an instance of Parcel\./),
-    expect.stringMatching(/^An element of an array in the payload of weighed is an instance of/),
+    expect.stringMatching(/^Scales\.value\[\] is a number beyond 2\^53/),
+    expect.stringMatching(/^An element of an array in the payload of weighed is a number beyond/),
   ]);
 });
 
-test("a body, attributes and a whole row that are instances get a warning", () => {
-  const warnings: string[] = [];
-  const warn: Warn = (warning) => warnings.push(formatWarning(warning).replace(/\..*/, ""));
-  const attributes = Object(new Fee(1));
-  buildNotification({ eventId: "1", eventType: "t" }, { body: new Fee(1), attributes }, warn);
-  fromBusinessWrite({ params: () => ({ TableName: "Fees", Item: new Fee(1) }) }, {}, warn);
-  toOutgoingEvents(event, { id: "1" }, { attributes }, warn);
-  expect(warnings).toEqual([
-    "attributes is an instance of Fee",
-    "body is an instance of Fee",
-    "Fees is an instance of Fee",
-    "The option attributes of send() is an instance of Fee",
-  ]);
+const fee = Object(new Fee(1));
+
+test.each<[string, () => unknown]>([
+  ["attributes", () => notify({ attributes: fee })],
+  ["body", () => notify({ body: fee })],
+  ["Fees", () => fromBusinessWrite({ params: () => ({ TableName: "Fees", Item: fee }) }, {})],
+  ["The option attributes", () => toOutgoingEvents(event, { id: "1" }, { attributes: fee })],
+])("a whole value with private fields is refused: %s", (place, cross) => {
+  expect(cross).toThrow(`${place} is an instance of Fee with private fields`);
 });
 
 test("a change of a copy does not reach the original", () => {
@@ -284,29 +323,20 @@ test("an object that appears twice gets two copies", () => {
 test("no warning or refusal has an email address that is used as a key", () => {
   const texts: string[] = [];
   const warn: Warn = (warning) => texts.push(formatWarning(warning));
-  const parcels = { "aiko@example.com": new Parcel(1) };
-  store(parcels, warn);
-  toOutgoingEvents(event, { id: "1", parcels }, {}, warn);
+  for (const cross of [store, send]) cross({ "aiko@example.com": 2 ** 60 }, warn);
   expect(texts).toEqual([
-    expect.stringMatching(/^Scales\.value\.… is an instance/),
+    expect.stringMatching(/^Scales\.value\.… is a number/),
     expect.stringMatching(/^"…" in the payload/),
   ]);
-  expect(() => store({ "aiko@example.com": new Date() }, warn)).toThrow("Scales.value.… is a Date");
-});
-
-test.each([
-  ["is a number beyond 2^53", 2 ** 60],
-  ["is an array with named fields", Object.assign([1, 2], { total: 3 })],
-])("a row and send() warn of a value that %s", (text, value) => {
-  const warnings: string[] = [];
-  store(value, (warning) => warnings.push(formatWarning(warning)));
-  toOutgoingEvents(event, { id: "1", value }, {}, (warning) =>
-    warnings.push(formatWarning(warning)),
-  );
-  expect(warnings).toEqual(Array(2).fill(expect.stringContaining(text)));
+  const parcels = { "aiko@example.com": new Parcel(1) };
+  expect(() => store(parcels)).toThrow("Scales.value.… is an instance");
+  expect(() => send(parcels)).toThrow('"…" in the payload');
+  expect(() => store({ "aiko@example.com": new Date() })).toThrow("Scales.value.… is a Date");
 });
 
 test("a row refuses an instance with a function as a field, and names its class", () => {
-  const parcel = Object.assign(new Parcel(1), { constructor: Parcel });
-  expect(() => store(parcel, () => {})).toThrow("Scales.value is an instance of Parcel, which");
+  class Box {}
+  expect(() => store(Object.assign(new Box(), { constructor: Box }))).toThrow(
+    "Scales.value is an instance of Box, which",
+  );
 });

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { randomUUID } from "node:crypto";
 import {
   check,
@@ -31,12 +32,15 @@ const Season = new Entity(
   { table: "Rows" },
 );
 
+/** Todoke stops each write that belongs to a call of `load`. These tests play another writer there. */
+const asAnotherProgram = AsyncLocalStorage.snapshot();
+
 describe("guards", () => {
   const world = useWorld(() => startLoadWorld());
 
   const addSeason = async (size: number, more = {}) => {
     const id = randomUUID();
-    await world.put({ pk: id, id, dealt: 0, size, ...more });
+    await asAnotherProgram(() => world.put({ pk: id, id, dealt: 0, size, ...more }));
     return id;
   };
 
@@ -144,7 +148,7 @@ describe("guards", () => {
       eventId: ({ id }) => id,
       async load(_, { get }) {
         const loaded = await load(get);
-        if (seen.push(loaded) <= times) await between();
+        if (seen.push(loaded) <= times) await asAnotherProgram(between);
         return { loaded };
       },
       write: (_, context) => write(context.loaded.loaded),
@@ -222,7 +226,7 @@ describe("guards", () => {
       const result = await interrupted(
         async (get) => {
           const first = await get(Season, { id: a });
-          await move();
+          await asAnotherProgram(move);
           return first?.size === (await get(Season, { id: b }))?.size;
         },
         (fits) => (fits ? [] : expect.unreachable()),
@@ -371,6 +375,13 @@ describe("guards", () => {
       expect(twice.outcome).toBe("recorded");
     });
 
+    test("accepts wrapNumbers, and a loose schema that names an attribute", async () => {
+      const pk = await addSeason(1);
+      const schema = z.looseObject({ id: z.string() });
+      const result = await outcomeOf((get) => get("Rows", { pk }, schema, { wrapNumbers: true }));
+      expect(result.outcome).toBe("recorded");
+    });
+
     test("refuses only the event whose key is invalid", async () => {
       const event = defineEvent({
         type: "t",
@@ -390,6 +401,18 @@ describe("guards", () => {
         (get) => Object(get)("Rows", { pk: "a" }),
         "definition_failed",
         "a key and a schema",
+      ],
+      [
+        "with an unknown option",
+        (get) => get("Rows", { pk: "a" }, Account, Object({ wrapNumber: true })),
+        "definition_failed",
+        "wrapNumber (did you mean wrapNumbers?)",
+      ],
+      [
+        "with a schema that names no attribute",
+        async (get) => get("Rows", { pk: await addSeason(1) }, z.record(z.string(), z.unknown())),
+        "definition_failed",
+        "names no attribute",
       ],
       [
         "without await",

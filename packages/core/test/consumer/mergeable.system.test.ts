@@ -51,7 +51,13 @@ const forms = {
   sharedValue: (id, yen) =>
     update(id, "SET oldest = if_not_exists(oldest, :n),\n latest = :n ADD yen :n", { ":n": yen }),
   indexKey: (id, yen, note) => update(id, "ADD yen :n SET shop = :s", { ":n": yen, ":s": note }),
-  superseded: (id, yen) => unlessSuperseded(Total.patch({ id }).add({ yen })),
+  // unlessSuperseded() needs a condition of the app, and only `exists` can be merged.
+  superseded: (id, yen) =>
+    unlessSuperseded(
+      Total.patch({ id })
+        .add({ yen })
+        .where((row, { exists }) => exists(row.yen)),
+    ),
   // These are never merged.
   copy: (id, yen) => update(id, "SET earlier = yen ADD yen :n", { ":n": yen }),
   unused: (id, yen) => update(id, "ADD yen :n", { ":n": yen, ...(yen === 2 && { ":x": 1 }) }),
@@ -168,15 +174,21 @@ const ten = (changes: Partial<Event> = {}): Event[] =>
   Array.from({ length: 10 }, (_, index) => ({ id: `e${index}`, yen: index + 1, ...changes }));
 const transactions = () => calls.filter((name) => name === "TransactWriteItems").length;
 
-test.each(["add", "patch", "upsert", "exact", "plus", "sharedValue", "indexKey"] as const)(
-  "ten marked events on one row take three calls: %s",
-  async (form) => {
-    const { rows, published } = await play([ten({ form })], { stored: { N: "100" } });
-    expect(calls).toEqual(["TransactWriteItems", "PublishBatch", "BatchExecuteStatement"]);
-    expect(rows[0].yen).toEqual({ N: "155" });
-    expect(published).toHaveLength(10);
-  },
-);
+test.each([
+  "add",
+  "patch",
+  "upsert",
+  "exact",
+  "plus",
+  "sharedValue",
+  "indexKey",
+  "superseded",
+] as const)("ten marked events on one row take three calls: %s", async (form) => {
+  const { rows, published } = await play([ten({ form })], { stored: { N: "100" } });
+  expect(calls).toEqual(["TransactWriteItems", "PublishBatch", "BatchExecuteStatement"]);
+  expect(rows[0].yen).toEqual({ N: "155" });
+  expect(published).toHaveLength(10);
+});
 
 test("events without the mark are never merged", async () => {
   await play([ten({ isMarked: false })]);

@@ -1,5 +1,6 @@
 import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import { receiptKey } from "@todoke/core/inbox/receipt";
+import { wireConsumer } from "@todoke/core/wiring/consumer";
 import {
   buildCountedBody,
   buildMessage,
@@ -69,12 +70,16 @@ test("after the inbox row has expired, the receipt tells a duplicate from other 
   expect(await world.rows.order("counter")).toMatchObject({ total: 5 });
 });
 
-test("an event with neither inbox row nor receipt is skipped with a warning if its business row has its id", async () => {
+test("an event with neither inbox row nor receipt is a dead letter if its business row has its id", async () => {
   await world.rows.putOrder({ order_id: "ancient", event_id: "ancient" });
   expect((await world.process([buildMessage(buildOrder("ancient"))])).events[0]?.outcome).toEqual({
-    kind: "skipped",
-    warning: { code: "skipped_without_receipt", table: "Orders" },
+    kind: "dead-lettered",
+    reason: "business_conflict",
+    detail: expect.stringMatching(
+      /Orders .* holds this event's id.* discard it, unless .* imported/,
+    ),
   });
+  expect(await world.rows.inbox(receiptKey("ancient"))).toBeUndefined();
   expect(world.asked).toEqual([]);
 });
 
@@ -108,3 +113,25 @@ test("each redelivery of a message that is too long for one invocation makes pro
   expect(await world.rows.order("long")).toMatchObject({ total: 110 });
   expect(world.asked).toHaveLength(110);
 });
+
+test.each<[string, object, object?]>([
+  ["write() returns nothing", { write() {} }],
+  ["identity() returns null", { identity: () => null }],
+  ["notify() returns an unknown key", { notify: () => ({ message: "paid" }) }],
+  ["ignore() is async", {}, { ignore: async () => false }],
+])(
+  "while %s, a copy stays a duplicate and a new event gets no receipt",
+  async (id, mistake, options) => {
+    const paid = { type: "paid", schema: z.object({ id: z.string() }), notify: () => ({}) };
+    const deliverTo = async (id: string, changes = {}, options = {}) => {
+      const event = defineEvent({ ...paid, eventId: ({ id }) => id, ...changes });
+      const consumer = wireConsumer({ ...world.host, registry: createRegistry([event], options) });
+      const message = buildMessage({ type: "paid", data: { id } });
+      return (await consumer.process([message], () => 30_000)).events[0]?.outcome.kind;
+    };
+    expect(await deliverTo(id)).toBe("sent");
+    expect(await deliverTo(id, mistake, options)).toBe("skipped");
+    expect(await deliverTo(`new ${id}`, mistake, options)).toBe("dead-lettered");
+    expect(await deliverTo(`new ${id}`)).toBe("sent");
+  },
+);

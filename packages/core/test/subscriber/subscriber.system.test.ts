@@ -193,25 +193,47 @@ const update = (Key: object, UpdateExpression: string, one: unknown = 1) => ({
 const sqlWrite = { params: () => ({}), createSqlRecorder: () => ({}) };
 const DEEP = JSON.parse(`${"[".repeat(40)}${"]".repeat(40)}`);
 
-const MISTAKES: readonly (readonly [string, readonly WriteInput[], RegExp])[] = [
-  ["a wrong key name", [update({ id: "a" }, "ADD pieces :one")], /^WriteRefused/],
-  ["a reserved word", [update({ sku: "a" }, "ADD count :one")], /^WriteRefused/],
-  ["a value of the wrong type", [update({ sku: "a" }, "ADD pieces :one", "1")], /^WriteRefused/],
-  ["NaN", [update({ sku: "a" }, "ADD pieces :one", Number.NaN)], /^DefinitionFault/],
-  ["a value that is too deep", [update({ sku: "a" }, "SET tree = :one", DEEP)], /^WriteRefused/],
-  ["one row twice", [Stock.put({ sku: "a" }), Stock.delete({ sku: "a" })], /^WriteRefused/],
-  ["a transaction beside a row", [sqlWrite, put("a")], /^DefinitionFault/],
-  ["no array", Object(put("a")), /^DefinitionFault/],
+const MISTAKES: readonly (readonly [string, string, readonly WriteInput[], RegExp])[] = [
+  ["a wrong key name", "given-back", [update({ id: "a" }, "ADD pieces :one")], /^WriteRefused/],
+  ["a reserved word", "given-back", [update({ sku: "a" }, "ADD count :one")], /^WriteRefused/],
+  [
+    "a value of the wrong type",
+    "given-back",
+    [update({ sku: "a" }, "ADD pieces :one", "1")],
+    /^WriteRefused/,
+  ],
+  [
+    "a value that is too deep",
+    "given-back",
+    [update({ sku: "a" }, "SET tree = :one", DEEP)],
+    /^WriteRefused/,
+  ],
+  [
+    "one row twice",
+    "given-back",
+    [Stock.put({ sku: "a" }), Stock.delete({ sku: "a" })],
+    /^WriteRefused/,
+  ],
   [
     "a row that ElectroDB refuses",
+    "given-back",
     [Stock.put(Object({ pieces: "many" }))],
     /^ElectroValidationError/,
+  ],
+  ["NaN", "given-up", [update({ sku: "a" }, "ADD pieces :one", Number.NaN)], /^DefinitionFault/],
+  ["a transaction beside a row", "given-up", [sqlWrite, put("a")], /^DefinitionFault/],
+  ["no array", "given-up", Object(put("a")), /^DefinitionFault/],
+  [
+    "marshalled values",
+    "given-up",
+    [update({ sku: "a" }, "SET pieces = :one", { N: "1" })],
+    /^DefinitionFault/,
   ],
 ];
 
 test.each(MISTAKES)(
-  "once() with %s prevents the receipt, whatever the handler does with the error",
-  async (name, writes, error) => {
+  "once() with %s is %s without a receipt, whatever the handler does with the error",
+  async (name, kind, writes, error) => {
     const reactions: NotificationHandler[] = [
       async () => {},
       (_, { once }) => once([put(name)]),
@@ -225,17 +247,36 @@ test.each(MISTAKES)(
           return react(notification, context);
         }),
       );
-      expect(outcome).toEqual({ kind: "given-back", error: expect.stringMatching(error) });
+      expect(outcome).toMatchObject({ kind, error: expect.stringMatching(error) });
     }
     expect(await deliver(name, reserve(name))).toEqual({ kind: "done" });
     expect(await pieces(name)).toBe(-1);
   },
 );
 
-test("once() warns if it takes a row with its idempotency key for an earlier write", async () => {
+test("a row that holds the idempotency key is given up at once, even if the error is caught", async () => {
   await world.rows.put("Stock", { sku: "imported", event_id: "stock/imported" });
-  await deliver("imported", (_, { once }) => once([Stock.create({ sku: "imported" })]));
-  expect(warn.mock.calls[0]?.[0]).toEqual({ code: "skipped_without_receipt", table: "Stock" });
+  const catching: NotificationHandler = (_, { once }) =>
+    once([Stock.create({ sku: "imported" })]).catch(() => {});
+  expect(await deliver("imported", catching)).toMatchObject({
+    kind: "given-up",
+    error: expect.stringContaining("already holds this event's id"),
+  });
+  // For another event, the same row is an ordinary conflict.
+  expect(await deliver("not imported", catching)).toEqual({ kind: "done" });
+  await world.rows.delete("Stock", { sku: "imported" });
+  expect(await deliver("imported", reserve("imported"))).toEqual({ kind: "done" });
+});
+
+test("superseded writes that change an amount are given up at once, even if the error is caught", async () => {
+  await world.rows.put("Stock", { sku: "newer" });
+  const outcome = await deliver("outdated", (_, { once }) =>
+    once([
+      unlessSuperseded(Stock.create({ sku: "newer" })),
+      Stock.update({ sku: "sum" }).add({ pieces: 1 }),
+    ]).catch(() => {}),
+  );
+  expect(outcome).toMatchObject({ kind: "given-up", error: expect.stringContaining("an amount") });
 });
 
 test("once() takes 99 writes. With 100 the notification is retried, even if the error is caught", async () => {

@@ -1,4 +1,12 @@
-import { check, defineEvent, type EventType, GiveUp, NotYet, unlessSuperseded } from "@todoke/core";
+import {
+  check,
+  defineEvent,
+  type EventType,
+  GiveUp,
+  NotYet,
+  unlessSuperseded,
+  type WriteInput,
+} from "@todoke/core";
 import { Entity } from "electrodb";
 import { describe, expect, expectTypeOf, test, vi } from "vitest";
 import * as z from "zod";
@@ -122,16 +130,18 @@ describe("tryEvent", { timeout: 60_000 }, () => {
           },
         },
       ],
-      notify: () => ({ body: ["tea"] }),
+      notify: () => ({ body: { drops: 2 ** 60 } }),
     });
     const { rows, warnings } = await tryEvent(event, { guest: "Ito" }, { deliveries: 2 });
     expect(rows).toEqual([
       { pk: "tea", guests: new Set(["Ito"]) },
       { pk: "all", cups: 1 },
     ]);
-    expect(stderr).toHaveBeenCalledWith(`Todoke warning: ${warnings[0]} [body_is_array]\n`);
+    expect(stderr).toHaveBeenCalledWith(`Todoke warning: ${warnings[0]} [number_read_as_bigint]\n`);
     expect(warnings).toEqual([
-      expect.stringMatching(/^served: body is an array.*try-event.test.ts:\d+\)$/),
+      expect.stringMatching(
+        /^served: "drops" in body is a number beyond.*try-event.test.ts:\d+\)$/,
+      ),
     ]);
   });
 
@@ -186,6 +196,97 @@ describe("tryEvent", { timeout: 60_000 }, () => {
     ],
   ])("rejects for %s: %s", async (_, reason, payload, options) => {
     await expect(tryEvent(booked, payload, options)).rejects.toMatchObject({ reason });
+  });
+});
+
+describe("an event that would be superseded", { timeout: 60_000 }, () => {
+  const Account = new Entity(
+    {
+      model: { service: "bank", entity: "account", version: "1" },
+      attributes: {
+        id: { type: "string", required: true },
+        at: { type: "number" },
+        yen: { type: "number" },
+        branch: { type: "string" },
+      },
+      indexes: {
+        byId: { pk: { field: "pk", composite: ["id"] } },
+        byBranch: { index: "byBranch", pk: { field: "branchKey", composite: ["branch"] } },
+      },
+    },
+    { table: "Accounts" },
+  );
+  const [key, sum] = [{ id: "a" }, { id: "sum" }];
+  const patch = (at: number) => Account.patch(key).set({ at });
+  const ifNewer = (at: number, write = patch(at)) =>
+    unlessSuperseded(write.where((row, { lt }) => lt(row.at, at)));
+  /** The stored row has the time 2. */
+  const deliver = (writes: readonly WriteInput[], ...rows: WriteInput[]) =>
+    tryEvent(
+      defineEvent({
+        type: "paid",
+        schema: z.object({}),
+        eventId: () => "p-1",
+        write: () => writes,
+      }),
+      {},
+      { rows: [Account.put({ ...key, at: 2, yen: 100, branch: "kobe" }), ...rows] },
+    ).catch((error: unknown) => error);
+
+  const lostAmount = { reason: "definition_failed", detail: expect.stringContaining("an amount") };
+  const otherBranch = {
+    reason: "business_conflict",
+    detail: expect.stringContaining("another branch"),
+  };
+
+  test.each<[string, WriteInput[], object]>([
+    ["adds an amount", [ifNewer(1, patch(1).add({ yen: 5 }))], lostAmount],
+    ["subtracts an amount", [ifNewer(1, patch(1).subtract({ yen: 5 }))], lostAmount],
+    [
+      "adds an amount to another row",
+      [ifNewer(1), Account.update(sum).add({ yen: 5 })],
+      lostAmount,
+    ],
+    [
+      "states another value in composite()",
+      [ifNewer(3, patch(3).composite({ branch: "nara" }))],
+      otherBranch,
+    ],
+  ])("is refused if it %s", async (_, writes, refusal) => {
+    expect(await deliver(writes)).toMatchObject({ ...refusal, rows: [{ at: 2, yen: 100 }] });
+  });
+
+  test.each(["ADD yen :n", "ADD yen:n", "SET yen = yen-:n", "SET yen = :n + yen"])(
+    "is refused if it has the expression %s",
+    async (UpdateExpression) => {
+      const Update = {
+        TableName: "Accounts",
+        Key: { pk: "sum" },
+        UpdateExpression,
+        ExpressionAttributeValues: { ":n": 5 },
+      };
+      const stored = { Put: { TableName: "Accounts", Item: { pk: "sum", yen: 0 } } };
+      expect(await deliver([ifNewer(1), { Update }], stored)).toMatchObject(lostAmount);
+    },
+  );
+
+  test.each<[string, WriteInput]>([
+    ["adds 0", ifNewer(1, patch(1).add({ yen: 0 }))],
+    ["sets a number", ifNewer(1, patch(1).set({ yen: 5 }))],
+    ["states the stored value in composite()", ifNewer(1, patch(1).composite({ branch: "kobe" }))],
+    [
+      "compares a part of an index key in a single where()",
+      unlessSuperseded(patch(3).where((row, { eq }) => eq(row.branch, "nara"))),
+    ],
+  ])("is superseded if it %s", async (_, write) => {
+    expect(await deliver([write])).toMatchObject({ outcome: "superseded" });
+  });
+
+  test("is recorded with its amount if it arrives in order", async () => {
+    expect(await deliver([ifNewer(3, patch(3).add({ yen: 5 }))])).toMatchObject({
+      outcome: "recorded",
+      rows: [{ at: 3, yen: 105 }],
+    });
   });
 });
 

@@ -1,4 +1,4 @@
-import { describe, expect, expectTypeOf, onTestFinished, test, vi } from "vitest";
+import { describe, expect, expectTypeOf, onTestFinished, test } from "vitest";
 import * as z from "zod";
 import { defineEvent } from "../index.ts";
 import { tryConsumer, tryEvent } from "./try-event.ts";
@@ -7,11 +7,6 @@ import { trySubscriber } from "./try-subscriber.ts";
 const TableName = "Doses";
 const schema = z.object({ id: z.string() });
 const eventId = ({ id }: { id: string }) => id;
-
-const muteWarnings = () => {
-  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
-  onTestFinished(() => write.mockRestore());
-};
 
 const add = (grams: number, amount: number) => ({
   Update: {
@@ -63,8 +58,7 @@ test("write and notify get a date with its time zone", async () => {
   expect([rows[0]?.amount, notification.body]).toEqual([14, "14"]);
 });
 
-test("a bigint in a body is typed as a subscriber gets it, and a small one gets a warning", async () => {
-  muteWarnings();
+test("a bigint in a body is typed as a subscriber gets it, and keeps its digits", async () => {
   const counted = defineEvent({
     type: "counted",
     schema,
@@ -72,8 +66,9 @@ test("a bigint in a body is typed as a subscriber gets it, and a small one gets 
     notify: () => ({ body: { small: 3n, large: 2n ** 60n } }),
   });
   expectTypeOf<NonNullable<typeof counted.body>["small"]>().toEqualTypeOf<number | bigint>();
-  const { warnings } = await tryEvent(counted, { id: "1" });
-  expect(warnings).toEqual([expect.stringContaining('"small" in body is a bigint below 2^53')]);
+  const { notification, warnings } = await tryEvent(counted, { id: "1" });
+  expect(notification.body).toContain('"small":3,"large":1152921504606846976}');
+  expect(warnings ?? []).toEqual([]);
 });
 
 class Label {
@@ -83,62 +78,47 @@ class Label {
   }
 }
 
-test("the consumer warns of instances from write, identity, split and decode", async () => {
-  muteWarnings();
-  const label = Object(new Label());
-  const labelled = defineEvent({
-    type: "labelled",
-    schema,
-    eventId,
-    identity: () => ({ label }),
-    write: () => [
-      {
-        Update: {
-          ...add(1, 1).Update,
-          UpdateExpression: "SET label = :label",
-          ExpressionAttributeValues: { ":label": label },
-        },
-      },
-    ],
-  });
-  const { warnings } = await tryConsumer(
-    {
-      events: [labelled],
-      decode: () => ({ label }),
-      split: () => [{ type: "labelled", data: { id: "1", label } }],
-    },
-    [{ body: "not JSON" }],
-  );
-  expect(warnings.map((text) => text.replace(/ is an instance of Label.*/, ""))).toEqual([
-    '"label" in the result of decode()',
-    '"label" in an element from split()',
-    "labelled: A value that identity() returned",
-    "labelled: Doses.label",
+const label = Object(new Label());
+const labelled = { type: "labelled", data: { id: "1" } };
+
+test.each<[string, object, object]>([
+  ['"label" in the result of decode()', {}, { decode: () => ({ ...labelled, label }) }],
+  ['"tag" in an element from split()', {}, { split: () => [{ ...labelled, tag: label }] }],
+  ["Doses.label", { write: () => [{ Put: { TableName, Item: { grams: 1, label } } }] }, {}],
+])("the consumer refuses an instance with a getter: %s", async (place, definition, options) => {
+  const event = defineEvent({ type: "labelled", schema, eventId, ...definition });
+  const consumer = { events: [event], decode: () => labelled, ...options };
+  expect((await tryConsumer(consumer, [{ body: "not JSON" }])).events).toMatchObject([
+    { outcome: "refused", detail: expect.stringContaining(`${place} is an instance of Label`) },
   ]);
 });
 
 const notification = { eventId: "1", eventType: "dosed", body: {} };
+const due = defineEvent({ type: "due", schema: z.looseObject(schema.shape), eventId });
 
-test("a subscriber is warned of values that remember and send change", async () => {
-  muteWarnings();
-  const due = defineEvent({ type: "due", schema: z.looseObject(schema.shape), eventId });
-  const { outcome, warnings } = await trySubscriber(
-    {
-      name: "pharmacy",
-      async on(_, { remember, send }) {
-        await remember(() => ({ label: new Label(), image: Uint8Array.of(1) }));
-        await send(due, { id: "2", at: new Date("soon"), grams: Number.NaN });
-      },
-    },
-    notification,
-  );
-  expect(outcome).toBe("done");
-  expect(warnings).toEqual([
-    expect.stringContaining('"label" in the result of remember() is an instance of Label'),
-    expect.stringContaining('"image" in the result of remember() is bytes'),
-    expect.stringContaining('"at" in the payload of due is Invalid Date'),
-    expect.stringContaining('"grams" in the payload of due is NaN'),
-  ]);
+describe.each<[string, unknown]>([
+  ["an instance of Label", label],
+  ["bytes", Uint8Array.of(1)],
+  ["an Invalid Date", new Date("soon")],
+  ["NaN", Number.NaN],
+])("a subscriber gives up at once on %s", (what, value) => {
+  const givenUp = { givenUp: true, errors: [expect.stringContaining(what)], sent: [] };
+
+  test("in the result of remember", async () => {
+    const trial = await trySubscriber(
+      { name: "pharmacy", on: (_, { remember }) => remember(() => ({ value })) },
+      notification,
+    );
+    expect(trial).toMatchObject(givenUp);
+  });
+
+  test("in a payload of send, even if it catches the error", async () => {
+    const trial = await trySubscriber(
+      { name: "pharmacy", on: (_, { send }) => send(due, { id: "2", value }).catch(() => {}) },
+      notification,
+    );
+    expect(trial).toMatchObject(givenUp);
+  });
 });
 
 describe("an app's BigInt.prototype.toJSON", () => {
@@ -174,14 +154,16 @@ describe("an app's BigInt.prototype.toJSON", () => {
     ]);
   });
 
-  test("that returns a number gets a warning in remember", async () => {
-    muteWarnings();
+  test("that rounds a result of remember gives the notification up", async () => {
     defineToJson(Number);
-    const { warnings } = await trySubscriber(
+    const trial = await trySubscriber(
       { name: "pharmacy", on: (_, { remember }) => remember(() => ({ a: 5n, b: 2n ** 60n })) },
       notification,
     );
-    expect(warnings).toEqual([expect.stringMatching(/"b" in .* is rounded/)]);
+    expect(trial).toMatchObject({
+      givenUp: true,
+      errors: [expect.stringMatching(/^ResultRefused.*BigInt/)],
+    });
   });
 
   test("that returns a text is used", async () => {
