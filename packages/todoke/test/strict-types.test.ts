@@ -250,3 +250,34 @@ describe.each([false, true])("exactOptionalPropertyTypes is %s", (isExact) => {
     expect(await compile(CALLS, isExact)).toBe("");
   });
 });
+
+const DEFINING = `${SHAPE}
+  import { createConsumer, defineEvent, type EventType, type Json, type NotificationContent } from "todoke";`;
+
+test.each([
+  ["writes: () => []", "'writes' does not exist"],
+  ["write: () => {}", "'void' is not assignable"],
+  [
+    "notify: () => ({ subject: 'Paid', order_id: 1 })",
+    "notify() returns order_id, which is not published",
+  ],
+  ["notify: () => ({ body: [1] })", "Symbol.iterator"],
+  ["notify: ({ id }) => id.length && { body: { id } }", "'0' is not assignable"],
+])("a definition with %s does not compile", async (mistake, error) => {
+  const code = `${DEFINING} createConsumer({ events: [defineEvent({ ...shape, ${mistake} })] });`;
+  await expect(compile(code)).rejects.toThrow(error);
+});
+
+test("false, a field that is also in body, a generic helper and JSON in a body compile", async () => {
+  const code = `${DEFINING}
+    import { createSubscriber } from "todoke/subscriber";
+    const quiet = defineEvent({ ...shape, notify: ({ id }) => id !== "" && { id, body: { id } } });
+    const define = <Content extends NotificationContent>(notify: () => Content): EventType => defineEvent({ ...shape, notify });
+    const withBody = <Body extends object>(body: Body): EventType => defineEvent({ ...shape, notify: () => ({ body }) });
+    const hook = defineEvent({ ...shape, type: "hook", schema: z.object({ data: z.json() }), notify: (body) => ({ body: { ...body, own: body as Json } }) });
+    createConsumer({ events: [quiet, hook, define(() => ({})), withBody({})] });
+    createSubscriber<[typeof quiet, typeof hook]>({
+      on: { ping: async ({ body }) => void body.id.length, hook: async ({ body }) => void JSON.stringify([body.data, body.own]) },
+    });`;
+  expect(await compile(code)).toBe("");
+});

@@ -1,9 +1,33 @@
-// The type of what a subscriber gets, from the type of what `notify()` returns.
+// Checks the type of what `notify()` returns, and derives from it what a subscriber gets.
 import type { AllowUndefined } from "../base/in-call.ts";
 import type { NotificationContent } from "./notification.ts";
 
 /** What `notify()` returns to publish nothing. `condition && { … }` gives false. */
 export type NoNotification = null | false;
+
+/** An array, a `Set`, a `Map`, bytes or a promise cannot be the body itself. */
+export interface WithFieldsAsBody {
+  readonly body?:
+    | string
+    | (object & { readonly [Symbol.iterator]?: never; readonly [Symbol.toStringTag]?: never })
+    | undefined;
+}
+
+/** A message for the compiler to show, if `notify()` returns content beside `body`. */
+export type MistakeIn<Content> = Content extends object
+  ? string extends keyof Content
+    ? undefined
+    : DescribeLostKey<Exclude<keyof Content, keyof NotificationContent>, Content>
+  : undefined;
+
+type DescribeLostKey<Key, Content> = [Key] extends [never]
+  ? undefined
+  : Key extends
+        | "event_id"
+        | "event_type"
+        | (Content extends { body: infer Body } ? keyof Body : never)
+    ? undefined
+    : `notify() returns ${Key & string}, which is not published. Put it into body`;
 
 /** What a subscriber gets: the text from `notify()`, or its object with the event's id and type. */
 type BodyOf<Content extends AllowUndefined<NotificationContent>> = Content["body"] extends string
@@ -28,10 +52,8 @@ type Sent<Value> = Value extends { toJSON(): infer Text }
     : Value extends readonly unknown[]
       ? SentList<Value>
       : Value extends object
-        ? SentFields<Value>
+        ? { [Name in keyof Value]: Sent<Value[Name]> }
         : Value;
-
-type SentFields<Value> = { [Name in keyof Value]: Sent<Value[Name]> };
 
 /**
  * TypeScript expands a mapped type of an array at once, which never ends for a recursive type such
@@ -41,4 +63,4 @@ type SentList<List extends readonly unknown[]> = List[number][] extends List
   ? List extends unknown[]
     ? Sent<List[number]>[]
     : readonly Sent<List[number]>[]
-  : SentFields<List>;
+  : { [Index in keyof List]: Sent<List[Index]> };
