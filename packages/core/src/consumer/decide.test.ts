@@ -248,6 +248,8 @@ describe("an event id", () => {
     const app: App = { eventId: (payload) => `order-${Object(payload).id}` };
     const annulled = { type: "t", data: { id: null, status: "annulled" } };
     expect(resultsOf(app, annulled)[0]).toMatch(/^invalid_event_id/);
+    const withJsonText = { type: "t", data: { id: null, raw: '{"id":null}' } };
+    expect(resultsOf(app, withJsonText)[0]).toMatch(/^invalid_event_id/);
   });
 
   const UNSTABLE = /^invalid_event_id: The event gets another id each time.*\.ts:\d+\)$/;

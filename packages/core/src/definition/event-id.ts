@@ -1,5 +1,5 @@
 // Checks the id that an app's `eventId()` has returned.
-import type { Json } from "../base/json.ts";
+import { type Json, parseStructure } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { lineFault, utf8Bytes } from "../base/text.ts";
 
@@ -35,12 +35,17 @@ export function findEventIdFault(eventId: string): string | undefined {
  * @param sent all that the message holds
  * @returns a word that stands for a missing part, if the id has one
  */
-export const findPlaceholder = (eventId: string, sent: unknown): string | undefined =>
-  eventId.match(PLACEHOLDER)?.find((word) => !hasWord(sent, word));
-
-function hasWord(value: unknown, word: string): boolean {
-  // The app may have lowercased a text.
-  if (typeof value === "string") return value.includes(word) || value.toLowerCase().includes(word);
-  if (typeof value !== "object" || value === null) return false;
-  return Object.entries(value).some(([key, part]) => key === word || hasWord(part, word));
+export function findPlaceholder(eventId: string, sent: unknown): string | undefined {
+  function hasWord(value: unknown, word: string): boolean {
+    if (typeof value === "object" && value !== null)
+      return Object.entries(value).some(([key, part]) => key === word || hasWord(part, word));
+    if (typeof value !== "string") return false;
+    // In JSON that was sent as a text, `null` is a missing value too.
+    const parsed = eventId.includes(value) ? undefined : parseStructure(value);
+    if (parsed) return hasWord(parsed, word);
+    // The app may have decoded the text, or lowercased it.
+    const text = value.replace(/%[\dA-F]{2}/gi, "/");
+    return `${text} ${text.toLowerCase()}`.match(PLACEHOLDER)?.includes(word) ?? false;
+  }
+  return eventId.match(PLACEHOLDER)?.find((word) => !hasWord(sent, word));
 }

@@ -120,7 +120,7 @@ function listKeyParts(
 }
 
 /** The operands of `ADD a :a`, `a + :a`, `a - :a` and `:a + a`. */
-const AMOUNTS = /(?<=[\w\]]\s+|[+-]\s*):\w+|:\w+(?=\s*[+-])/g;
+const AMOUNTS = /(?<=[\w\]]\s*|[+-]\s*):\w+|:\w+(?=\s*[+-])/g;
 
 /** Whether the write adds to a number or subtracts from it. A later event does not make up for that. */
 export function changesAmount({ Update }: TransactWriteItem): boolean {

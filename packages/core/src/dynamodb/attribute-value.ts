@@ -13,6 +13,7 @@ import {
   checkOwnFields,
   classifyValue,
   getClassName,
+  isNumberValue,
   isReadAsBigint,
 } from "../values/plain-data.ts";
 
@@ -120,10 +121,6 @@ function markAsExact(value: AttributeValue): AttributeValue {
 
 /** Whether the app gave this number or set with all its digits, and not as doubles. */
 export const isExact = (value: AttributeValue): boolean => exactValues.has(value);
-
-/** The SDK's `NumberValue`. The app may have another copy of that class. */
-export const isNumberValue = (value: unknown): boolean =>
-  typeof Object.getPrototypeOf(asObject(value))?.toAttributeValue === "function";
 
 /** ElectroDB's form of a set, for an entity without a client. */
 const isElectroSet = (value: unknown): value is { readonly values: readonly unknown[] } =>

@@ -4,7 +4,13 @@ import { type JsonEntry, stringifyJson } from "../base/json.ts";
 import { printable } from "../base/text.ts";
 import { redactKey } from "../diagnostics/payload-values.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
-import { ContentLost, checkOwnFields, classifyValue, isReadAsBigint } from "./plain-data.ts";
+import {
+  ContentLost,
+  checkOwnFields,
+  classifyValue,
+  isNumberValue,
+  isReadAsBigint,
+} from "./plain-data.ts";
 
 /** A further check of each value. `getPlace` returns what messages call it. */
 export type CheckEntry = (entry: JsonEntry, getPlace: () => string) => void;
@@ -51,6 +57,8 @@ function findLoss({ value, original }: JsonEntry): { what: string; advice: strin
     return { what: String(value), advice: CHECK_CALCULATION };
   if (value === null && classifyValue(original) === "date")
     return { what: "an Invalid Date", advice: CHECK_CALCULATION };
+  if (isNumberValue(value))
+    return { what: "a NumberValue", advice: "Convert it with String() or Number()" };
   // `value` is an object of numbers, also for a Buffer, whose toJSON() has returned it.
   if (classifyValue(original) === "bytes" && typeof value === "object" && !Array.isArray(value))
     return { what: "bytes", advice: "Convert them to a text, such as base64" };

@@ -110,6 +110,10 @@ const isBuiltIn = (value: object): boolean =>
   ArrayBuffer.isView(value) ||
   Object.prototype.toString.call(value) === "[object Error]";
 
+/** The SDK's `NumberValue`. The app may have another copy of that class. */
+export const isNumberValue = (value: unknown): boolean =>
+  typeof Object.getPrototypeOf(asObject(value))?.toAttributeValue === "function";
+
 export const getClassName = (instance: unknown): string =>
   printable(String(Object.getPrototypeOf(instance).constructor?.name || "a class"), 50);
 

@@ -1,14 +1,10 @@
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { rawJSON } from "@todoke/core/base/json";
 import { messageAttributes } from "@todoke/core/definition/notification";
-import {
-  type Item,
-  isNumberValue,
-  toItem,
-  toUnrounded,
-} from "@todoke/core/dynamodb/attribute-value";
+import { type Item, toItem, toUnrounded } from "@todoke/core/dynamodb/attribute-value";
 import { type InboxRow, readRow, type WrittenRow } from "@todoke/core/inbox/row";
 import { type ActionOnEvent, findActionsOnEvent } from "@todoke/core/ops/by-event";
+import { isNumberValue } from "@todoke/core/values/plain-data";
 import pMap from "p-map";
 import { countResponseBytes } from "../base/answer-size.ts";
 import type { HealthContext } from "../base/context.ts";
