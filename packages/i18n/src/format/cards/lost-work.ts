@@ -6,7 +6,15 @@ import type { Format } from "../format.ts";
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
 
+/** No function gives these warnings, but a row that an earlier release has stored can have them. */
+const STORED_EFFECTS = {
+  unstable_id: "doubled",
+  write_returned_nothing: "lost",
+  write_misspelled: "lost",
+} as const;
+
 const EFFECTS: Readonly<Record<string, Effect>> = {
+  ...STORED_EFFECTS,
   late_write: "doubled",
   subscriber_renamed: "doubled",
   follow_up_id_changed: "doubled",
