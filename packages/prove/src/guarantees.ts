@@ -499,4 +499,6 @@ export const guarantees: Judges = {
   }),
 
   timers: "this command's app sets none",
+
+  "safe by default": "this command's app has no mistake",
 };

@@ -156,6 +156,7 @@ test("the check, the removal and the actions must be tried, but no line that nee
   expect(namesWith("not tried", evidence).filter((name) => !missing.includes(name))).toEqual([
     "sent with the commit",
     "timers",
+    "safe by default",
     "conflicting transactions are retried",
     "the overview names a forged webhook",
     "SQS reports a delayed message",

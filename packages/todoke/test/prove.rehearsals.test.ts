@@ -26,6 +26,7 @@ test("the command of the manual proves the guarantees, and removes its stage", s
   expect(namesWith("not tried", report), said).toEqual([
     "sent with the commit",
     "timers",
+    "safe by default",
     "conflicting transactions are retried",
     "alarms fire and reach their address",
     "CloudFront passes the dashboard's requests on",
