@@ -149,7 +149,7 @@ export const events = [
   }),
   defineEvent({
     ...buildBasicOptions("seats.booked"),
-    write: ({ seats }) => seats.map((Key) => ({ params: () => ({ TableName: "FreeSeats", Key }) })),
+    write: ({ seats }) => seats.map((Key) => ({ Delete: { TableName: "FreeSeats", Key } })),
   }),
   defineEvent({
     ...buildBasicOptions("document.added"),
@@ -165,7 +165,7 @@ export const events = [
   }),
   defineEvent({
     ...buildBasicOptions("chat.received"),
-    identity: (_, { body }) => body.note ?? null,
+    identity: (_, { body }) => ({ note: body.note ?? "" }),
   }),
   defineEvent(buildBasicOptions("parcel.packed")),
   defineEvent({

@@ -21,6 +21,7 @@ export const guarantees = [
   "sent with the commit",
   "nothing is dropped on a guess",
   "timers",
+  "safe by default",
 ] as const;
 
 export type Guarantee = (typeof guarantees)[number];

@@ -17,6 +17,7 @@ import {
   listMessagesWithoutOpenRow,
 } from "./judge/messages.ts";
 import { checkTimersFired, listExpectedTimers } from "./judge/timers.ts";
+import type { SentEvent } from "./queue.ts";
 import type { World } from "./world.ts";
 
 /** The longest backoff with its jitter and the clock skew. */
@@ -108,10 +109,12 @@ async function finishJobs(world: World): Promise<void> {
 /** An operator redrives the open dead letters that can succeed now. Each must then be resolved. */
 async function redriveValid(world: World): Promise<void> {
   const { judge } = world;
+  const canSucceed = (event: SentEvent) =>
+    !judge.mayBeRefused(event) && !judge.isForgotten(event.eventId);
   const listOpenAndValid = () =>
     [...judge.deadLetters]
       .filter(([id]) => world.deadLetterRows().get(id)?.status?.S === "open")
-      .filter(([, { events }]) => events.some((event) => !judge.mayBeRefused(event)))
+      .filter(([, { events }]) => events.some(canSucceed))
       .map(([id]) => id);
   await importAll(world);
   const ids = listOpenAndValid();

@@ -130,6 +130,12 @@ export const recordingBugs: readonly Bug[] = [
     withoutReceipts,
   ),
   defineBug(
+    "takes a business row with the event's id for a receipt",
+    "safe by default",
+    "expired before the upgrade",
+    mapOutcomes((outcome) => (outcome.kind === "refused" ? SKIPPED : outcome)),
+  ),
+  defineBug(
     "copies the notification into the receipt",
     "payloads expire",
     "created",

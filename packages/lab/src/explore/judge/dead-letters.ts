@@ -64,7 +64,10 @@ function checkReason(judge: Judge, { originId, events }: DeadLetter, row: Row, b
     return;
   // A message that crashes the consumer is refused as a whole. Otherwise each event stands alone.
   const wronglyRefused = events.filter(
-    (event) => !judge.mayBeRefused(event) && !hasWaited(judge, event, row, by),
+    (event) =>
+      !judge.mayBeRefused(event) &&
+      !hasWaited(judge, event, row, by) &&
+      !isKnownOnlyByItsRow(judge, event, row),
   );
   if (wronglyRefused.length > 0 && !events.some(({ kind }) => kind === "crashing")) {
     const guarantee =
@@ -81,6 +84,15 @@ function checkReason(judge: Judge, { originId, events }: DeadLetter, row: Row, b
       );
     }
   }
+}
+
+/** The row with the event's id could also be an imported one, so an operator must decide. */
+function isKnownOnlyByItsRow(judge: Judge, { eventId }: SentEvent, row: Row): boolean {
+  return (
+    row.reason?.S === "business_conflict" &&
+    (row.detail?.S ?? "").includes("holds this event's id") &&
+    judge.isForgotten(eventId)
+  );
 }
 
 /** The event has waited its time with `NotYet`, and still lacks what it needs. */

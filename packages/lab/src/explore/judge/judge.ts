@@ -1,3 +1,4 @@
+import { receiptKey } from "@todoke/core/inbox/receipt";
 import type { Guarantee, Violation } from "../../guarantees.ts";
 import type { StampTable } from "../../wiring.ts";
 import type { Row } from "../expression.ts";
@@ -121,6 +122,12 @@ export class Judge {
 
   inboxRow(eventId: string): Row | undefined {
     return this.state.store.rows("ProcessedEvents").get(eventId);
+  }
+
+  /** Version 0.1 has recorded the event without a receipt, and its inbox row has expired. */
+  isForgotten(eventId: string): boolean {
+    const isKnown = this.inboxRow(eventId) ?? this.inboxRow(receiptKey(eventId));
+    return this.recordings.get(eventId)?.by.version === "0.1" && !isKnown;
   }
 
   isPublished(eventId: string): boolean {

@@ -29,6 +29,11 @@ export function checkBatch(
   if (result.events.some(({ outcome, eventId }) => outcome.kind === "superseded" && !eventId)) {
     judge.violate("nothing changes silently", "a superseded event is reported without its id");
   }
+  for (const { outcome, eventId = "" } of result.events) {
+    // A business row with the event's id proves nothing, because the app may have imported it.
+    if (outcome.kind === "skipped" && judge.isForgotten(eventId))
+      judge.violate("safe by default", `${eventId} was skipped without an inbox row or a receipt`);
+  }
   if (consumer.lastFaultAt > 0 || consumer.wasShortOfTime) return;
   const { queue, refused, store } = judge.state;
   const mayWait = ({ eventId, payload }: SentEvent) =>
