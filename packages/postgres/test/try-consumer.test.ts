@@ -32,7 +32,7 @@ test("event.thrown has the error of a SQL function and of notifyAfter", async ()
   expect(events.map((event) => event.outcome === "refused" && event.thrown?.error)).toEqual(errors);
 });
 
-test("unknown options of transaction(), and of its function's errors, get a warning", async () => {
+test("unknown options of transaction(), and of its function's errors, are dead letters", async () => {
   const postgres = await startPostgres();
   const pool = new Pool({ connectionString: postgres.url, max: 1 });
   onTestFinished(async () => {
@@ -48,15 +48,19 @@ test("unknown options of transaction(), and of its function's errors, get a warn
     schema: z.object({ index: z.int() }),
     eventId: ({ index }) => index,
     write: ({ index }) =>
-      transaction(pool, () => refuse(index), Object({ isolation: "serializable" })),
+      transaction(
+        pool,
+        () => refuse(index),
+        Object(index === 2 ? { isolation: "serializable" } : {}),
+      ),
   });
-  const messages = [0, 1].map((index) => ({ body: { type: "paid", data: { index } } }));
-  const { warnings } = await tryConsumer({ events: [paid] }, messages);
-  expect(warnings).toEqual(
+  const messages = [0, 1, 2].map((index) => ({ body: { type: "paid", data: { index } } }));
+  const { events } = await tryConsumer({ events: [paid] }, messages);
+  expect(events).toMatchObject(
     [
-      /^paid: transaction\(\) .*: isolation \(did you mean isolationLevel\?\)\. .*try-consumer.test.ts/,
-      /^paid: NotYet\(\) .*: wait \(did you mean waitSeconds\?\)\. .*try-consumer.test.ts/,
-      /^paid: WriteRefused\(\) .*: final \(did you mean isFinal\?\)\. .*try-consumer.test.ts/,
-    ].map((pattern) => expect.stringMatching(pattern)),
+      /NotYet\(\) .*: wait \(did you mean waitSeconds\?\).*try-consumer.test.ts/,
+      /WriteRefused\(\) .*: final \(did you mean isFinal\?\).*try-consumer.test.ts/,
+      /transaction\(\) .*: isolation \(did you mean isolationLevel\?\).*try-consumer.test.ts/,
+    ].map((pattern) => ({ outcome: "refused", detail: expect.stringMatching(pattern) })),
   );
 });

@@ -49,6 +49,15 @@ const rules = {
     at(rows, purse) >= coins ? {} : { write: { [purse]: coins }, publish: coins },
   invalid: () => "definition_failed",
 
+  // Mistakes. Only the events that would go wrong are refused.
+  forgetful: (_, purse, coins) =>
+    coins > 2 ? "definition_failed" : { write: { [purse]: coins }, publish: coins },
+  raiseAndCount(rows, purse, coins) {
+    if (at(rows, purse) >= coins) return "definition_failed";
+    const total = `${purse}/total`;
+    return { write: { [purse]: coins, [total]: at(rows, total) + coins }, publish: coins };
+  },
+
   // load() and get()
   spend(rows, purse, coins) {
     const left = at(rows, purse) - coins;
@@ -122,7 +131,9 @@ export function take(state: State, { type, id, purse, coins, depth = 2 }: Event)
   const receipt = state.receipts[id];
   if (receipt === content) return state;
   if (depth > 16) return { ...state, deadLetters: [...state.deadLetters, `${id} chain_too_long`] };
-  const isMismatch = receipt !== undefined && type !== "invalid" && type !== "wrongTimer";
+  const failsInWrite =
+    type === "invalid" || type === "wrongTimer" || (type === "forgetful" && coins > 2);
+  const isMismatch = receipt !== undefined && !failsInWrite;
   const decision: Decision = isMismatch
     ? "payload_mismatch"
     : allRules[type](state.rows, purse, coins);

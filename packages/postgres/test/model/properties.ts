@@ -10,6 +10,7 @@ import { EMPTY, type Event, onFifo, onStandard, type State, take } from "./model
 // Runs
 
 export const CONDITIONS = ["open", "deposit", "withdraw", "raise"] as const;
+export const MISTAKES = ["forgetful", "raiseAndCount"] as const;
 export const STAMPS = ["stamp", "stamp", "reward"] as const;
 export const LOAD = ["open", "raise", "spend", "audit", "draw"] as const;
 export const POSTGRES = ["sqlDeposit", "sqlWithdraw", "sqlWithdraw", "sqlLoaded"] as const;

@@ -79,6 +79,26 @@ const withConditions = [
   defineEvent({ ...common, type: "invalid", write: fail }),
 ];
 
+const withMistakes = [
+  defineEvent({
+    ...common,
+    type: "forgetful",
+    // @ts-expect-error An app in JavaScript can forget a `return`.
+    write: ({ purse, coins }) => (coins > 2 ? undefined : [{ Put: put(purse, coins) }]),
+    notify: publishCoins,
+  }),
+  // Skipping it as superseded would lose its amount.
+  defineEvent({
+    ...common,
+    type: "raiseAndCount",
+    write: ({ purse, coins }) => [
+      raise(purse, coins),
+      { Update: update(`${purse}/total`, "ADD coins :coins", coins) },
+    ],
+    notify: publishCoins,
+  }),
+];
+
 const withLoad = [
   defineEvent({
     ...common,
@@ -317,6 +337,7 @@ const withTimers = (pool: pg.Pool) => [
 export function purses(pool: pg.Pool, onLoad: (eventId: string, attempt?: number) => void) {
   const types = [
     ...withConditions,
+    ...withMistakes,
     ...withLoad,
     ...withMergeable,
     ...inPostgres(pool),

@@ -23,6 +23,7 @@ import {
   type Notification,
   type OnError,
   pauseAtRefusal,
+  reasonOfBug,
   type State,
   take,
   tryEarlier,
@@ -625,7 +626,7 @@ test.each(Object.keys(wrongWrites))(
   "a handler that ignores the error for '%s' gets its row after the deploy",
   async (bug) => {
     expect(await story({ bug, onError: "ignore" })).toMatchObject({
-      beforeDeploy: { receipts: [], undelivered: ["1 handler_failed"] },
+      beforeDeploy: { receipts: [], undelivered: [`1 ${reasonOfBug(bug)}`] },
       afterReplay: { receipts: ["1"], rows: { a: 3 } },
     });
   },

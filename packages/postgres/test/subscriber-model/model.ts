@@ -130,6 +130,10 @@ function withRefusals(state: Model, id: string, reasons: readonly Reason[]): Mod
   return { ...state, refusals: reasons.length > 0 ? { ...others, [id]: reasons } : others };
 }
 
+/** `GiveUp` and a mistake that Todoke has found are not retried. */
+export const reasonOfBug = (bug: string): string =>
+  bug === "GiveUp" || bug === "two databases" ? "given_up" : "handler_failed";
+
 /** The last attempt of one message: the first, a copy or a replay. If it fails, it is undelivered. */
 export function tryLast(before: Model, notification: Notification): Model {
   const { id, jar, coins, buys, waits, sends, bug } = notification;
@@ -151,7 +155,7 @@ export function tryLast(before: Model, notification: Notification): Model {
   if (waits && !(jar in state.rows)) return fail("not_yet", []);
   for (const event of sends) send(event.id);
   // Only a failed condition or constraint leaves the handler a choice.
-  if (bug !== undefined) return fail(bug === "GiveUp" ? "given_up" : "handler_failed", []);
+  if (bug !== undefined) return fail(reasonOfBug(bug), []);
 
   const refused: Reason[] = [];
   /** The refusals up to the last decline. Only these stay after a failure. */
