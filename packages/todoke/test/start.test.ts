@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { writeInto } from "@todoke/testing/manual";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { checkTypes, installInto } from "./install.ts";
 
 // `todoke start` of the packed file, in an app on which SST has never run.
@@ -61,7 +61,8 @@ const priced = defineEvent({
       ExpressionAttributeValues: { ":version": version },
     }) })];
   },
-  notify: () => ({ title: "Price", body: {
+  notify: () => ({ body: {
+    views: 2 ** 60,
     ...Resource.App, greeting: Resource.Greeting.value,
     region: process.env.AWS_REGION, retention: process.env.TODOKE_RETENTION_DAYS,
   } }),
@@ -140,7 +141,7 @@ describe("the first start", () => {
   test("prints a warning once, with its file and line", () => {
     expect(first.stderr.match(/^Warning: .*/gm)).toEqual([
       expect.stringMatching(
-        /priced: .* not published: title.*\(at src\/events.ts:7\) \[unknown_notification_keys\]$/,
+        /priced: "views" in body is a number beyond .*\(at src\/events.ts:7\) \[number_read_as_bigint\]$/,
       ),
     ]);
   });
@@ -176,6 +177,87 @@ test("--stage selects the stage and its variables, and --no-subscribers runs non
   expect(stdout).toMatch(/superseded +2 events.*\n +ignored +1\n +dead letters +2: /);
   expect(firstNotification()).toMatchObject({ stage: "hanako", greeting: "konnichiwa" });
   expect(read(".todoke/state/functions.log")).not.toMatch(/ ran$/m);
+});
+
+describe("--once", () => {
+  /** @param change turns the correct app into the one of the test */
+  async function startWith(change: Record<string, string>, messages: object[], flags = "") {
+    const files = { "src/events.ts": events, "src/audit.ts": subscriber("Audit") };
+    onTestFinished(() => {
+      for (const [file, content] of Object.entries(files)) write(file, content);
+    });
+    for (const [file, content] of Object.entries(change)) write(file, content);
+    write("few.json", JSON.stringify(messages));
+    return todoke(`start --once --fresh --input few.json --skip-subscribers Mail ${flags}`.trim());
+  }
+
+  test("exits with 1 for a mistake in a definition, and names it once with its line", async () => {
+    const forgetful = events.replace("check(version);", "if (version > 5) return;");
+    const messages = [priced(5), priced(6), priced(7)];
+    const { status, stdout } = await startWith({ "src/events.ts": forgetful }, messages);
+    expect(stdout).toMatch(
+      /because of 1 mistake in your app:\n {2}priced: write\(\) .*returned nothing.*\(at src\/events\.ts:7\)\n/,
+    );
+    expect(status).toBe(1);
+  });
+
+  test("exits with 1 if a wildcard would delete a type that is similar to a defined one", async () => {
+    const withWildcard = events
+      .replace('type: "priced"', 'type: "tea.priced"')
+      .replace('["ping"]', '["tea.*"]');
+    const messages = ["tea.priced.again", "tea.harvested"].map((type) => ({ ...priced(5), type }));
+    const { status, stdout } = await startWith(
+      { "src/events.ts": withWildcard },
+      messages,
+      "--json",
+    );
+    expect(JSON.parse(stdout)).toMatchObject({
+      ignored: 1,
+      deadLetters: { unknown_type: 1 },
+      mistakes: [
+        expect.stringMatching(/"tea.priced.again" is not registered, but "tea.priced" is/),
+      ],
+    });
+    expect(status).toBe(1);
+  });
+
+  test("exits with 1 for a mistake in a subscriber, and names it with its line", async () => {
+    const audit = subscriber("Audit").replace(
+      'async () => console.log("Audit ran")',
+      `async (_, { once }) => {
+        console.log("Audit ran");
+        await once([{ Put: { TableName: Resource.AuditInbox.name, Item: { pk: "a" }, Condition: "x" } }]);
+      }`,
+    );
+    const { status, stdout } = await startWith({ "src/audit.ts": audit }, [priced(5)], "--json");
+    expect(JSON.parse(stdout)).toMatchObject({
+      recorded: 1,
+      undelivered: 1,
+      mistakes: [expect.stringMatching(/^priced: .*Condition.*\((at )?src\/audit\.ts:6\)/)],
+    });
+    expect(read(".todoke/state/functions.log").match(/\w+ ran$/gm)).toEqual(["Audit ran"]);
+    expect(status).toBe(1);
+  });
+
+  test("exits with 0 for dead letters that the app's own error or its schema causes", async () => {
+    const messages = [priced(-1), { type: "priced", data: { version: "five" } }];
+    const { status, stdout } = await startWith({}, messages, "--json");
+    const summary = JSON.parse(stdout);
+    expect(summary.deadLetters).toEqual({ definition_failed: 1, schema_failed: 1 });
+    expect(summary).not.toHaveProperty("mistakes");
+    expect(status).toBe(0);
+  });
+
+  test("fails for a misspelled write before it sends a message", async () => {
+    const misspelled = events.replace("write:", "writes:");
+    expect(await startWith({ "src/events.ts": misspelled }, [priced(5)], "--json")).toEqual({
+      status: 2,
+      stdout: "",
+      stderr: expect.stringMatching(
+        /does not start.*priced .*writes \(did you mean write\?\).*\(at src\/events\.ts:7\)/,
+      ),
+    });
+  });
 });
 
 test("a misspelled subscriber stops the start, and SST's own types only gain missing names", async () => {
