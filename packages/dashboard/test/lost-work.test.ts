@@ -6,7 +6,7 @@ import { confirm, open, says, textOf, unfoldProblems, updatesTo, useBrowser } fr
 
 const changing = createChangingApp({
   events:
-    'event("paid", { write() {} }), event("created", { aliases: ["joined"] }), event("shipped")',
+    'event("paid", { write: writesLate }), event("created", { aliases: ["joined"] }), event("shipped")',
   Mail: 'on: { joined: counts("Mail"), banned: fails, shipped: async ({ eventId }) => (eventId.startsWith("lost") ? [add(eventId)] : undefined) }',
 });
 afterAll(changing.remove);
@@ -24,9 +24,12 @@ test("lost work and a missed type each have a card, which leads to the next step
     /Mail misses created events.*It wants joined, which is now only an alias/,
   );
   await sendEvent("paid", "payment/1");
-  await updatesTo(problems, "has lost work");
+  await updatesTo(problems, "has doubled work");
   await unfoldProblems(page);
-  await updatesTo(problems, /The consumer has lost work for paid.*write\(\) returned nothing/);
+  await updatesTo(
+    problems,
+    /The consumer has doubled work for paid.*write\(\) has started a write/,
+  );
 
   // Only its type keeps this one out of the list.
   await sendEvent("joined", "member/2");
@@ -36,8 +39,11 @@ test("lost work and a missed type each have a card, which leads to the next step
   const japanese = await open("/", { language: "ja" });
   await updatesTo(japanese.getByRole("main"), "警告 2 件");
   await unfoldProblems(japanese);
-  await says(japanese.getByRole("main"), "write() が何も返さないため");
-  expect(await textOf(japanese.getByRole("main"))).not.toContain("returned nothing");
+  await says(
+    japanese.getByRole("main"),
+    "write() が DynamoDB への書き込みを await せずに開始しました",
+  );
+  expect(await textOf(japanese.getByRole("main"))).not.toContain("has started a write");
 
   const main = page.getByRole("main");
   await problems.getByRole("link", { name: "Show the events" }).click();
@@ -50,7 +56,7 @@ test("lost work and a missed type each have a card, which leads to the next step
   await main.getByRole("link", { name: "payment/2" }).click();
   await says(
     main.locator(".step.tone-warn"),
-    /^Recorded Work for this event may be lost · write_returned_nothing/,
+    /^Recorded Work for this event may be doubled · late_write/,
   );
   await page.goto("/");
   await problems.getByRole("link", { name: "Open Subscribers" }).click();
@@ -59,7 +65,7 @@ test("lost work and a missed type each have a card, which leads to the next step
 
 test("a mark closes the card, but not for a warning that arrives while its dialog is open", async () => {
   const page = await open("/");
-  const card = page.locator(".problem-card", { hasText: "has lost work" });
+  const card = page.locator(".problem-card", { hasText: "has doubled work" });
   const lastSeen = async () =>
     Object(await (await page.request.get("/api/v1/overview")).json()).causes.find(
       ({ code }: { code: string }) => code === "lost_work",
@@ -85,7 +91,7 @@ test("a mark closes the card, but not for a warning that arrives while its dialo
   await page.goto("/activity");
   await says(
     page.getByRole("main"),
-    /Marked lost work as fixed paid write_returned_nothing up to .*Rows written/,
+    /Marked lost work as fixed paid late_write up to .*Rows written/,
   );
 });
 

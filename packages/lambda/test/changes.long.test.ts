@@ -114,17 +114,17 @@ test("a notification that keeps crashing is retrying and has a card, beside heal
 
 test("lost work is an alert without the event's id, and only a mark calls it fixed", async () => {
   const app = await start({
-    events: 'event("paid", { write() {} })',
+    events: 'event("paid", { write: writesLate })',
     Mail: 'on: { paid: counts("Mail") }',
   });
   await app.send("paid", "yamada");
   await expect
     .poll(() => app.causes("lost_work"), PATIENCE)
-    .toMatchObject([{ reason: "write_returned_nothing", event_id: "yamada" }]);
+    .toMatchObject([{ reason: "late_write", event_id: "yamada" }]);
   await expect.poll(app.rows, PATIENCE).toEqual({ "Mail yamada": 1 });
   await app.sweep(3);
   expect(app.alerts).toEqual([
-    expect.stringMatching(/The consumer has lost work for paid.\nwrite\(\) returned/),
+    expect.stringMatching(/The consumer has doubled work for paid.\nwrite\(\) has started a write/),
   ]);
   await app.sweep(1, 30 * 24 * 3_600);
   await app.sweep(2);
@@ -149,7 +149,7 @@ test("lost work is an alert without the event's id, and only a mark calls it fix
   expect(app.alerts.slice(2)).toEqual([
     expect.stringMatching(/Action needed.*\n\/$/s),
     expect.stringMatching(/Action needed.*come back after it was marked/s),
-    expect.stringContaining("Marked as fixed: The consumer has lost"),
+    expect.stringContaining("Marked as fixed: The consumer has doubled"),
   ]);
 });
 
@@ -162,22 +162,18 @@ test("each mistake that loses or doubles work is a problem of its own", async ()
     }
   }`;
   const app = await start({
-    events: `event("invited"), event("granted"), event("typed", { writes: () => [add("typed")] }),
-      event("clocked", { eventId: () => "at " + Date.now() })`,
+    events: `event("invited"), event("granted"), event("paid", { write: writesLate }),
+      event("refunded", { write: writesLate })`,
     Mail: `on: { invited: ${random} }`,
   });
-  for (const type of ["invited", "typed", "clocked"]) await app.send(type, type);
+  for (const type of ["invited", "paid", "refunded"]) await app.send(type, type);
   const found = async () =>
     (await app.causes("lost_work"))
       .map(({ subscriber = "-", reason, event_types }: Record<string, unknown>) =>
         [subscriber, reason, event_types ?? []].flat().join(" "),
       )
       .sort();
-  const first = [
-    "- unstable_id clocked",
-    "- write_misspelled typed",
-    "Mail follow_up_id_changed invited",
-  ];
+  const first = ["- late_write paid", "- late_write refunded", "Mail follow_up_id_changed invited"];
   await expect.poll(found, PATIENCE).toEqual(first);
 
   // The name that it has had from `subscribe` is no change.

@@ -69,19 +69,20 @@ async function runScript(script: string, setUp = "") {
   return { stdout, received, regions };
 }
 
-test("the option to chooses the component, and an unknown option is logged", async () => {
+test("the option to chooses the component, and an unknown option sends nothing", async () => {
   const { stdout, received } = await runScript(`
     await send(booked, { id: "F-1" }, { to: "Flights" });
-    await send(booked, { id: "H-1" }, { to: "Hotels", priority: 5 });
+    await send(booked, { id: "H-1" }, { to: "Hotels" });
+    await send(booked, { id: "H-2" }, { to: "Hotels", priority: 5 }).catch(({ name, message }) =>
+      console.log(JSON.stringify({ name, message })));
   `);
   expect(received).toEqual([
     { queue: "flights.fifo", body: '{"type":"booked","data":{"id":"F-1"}}' },
     { queue: "hotels", body: '{"type":"booked","data":{"id":"H-1"}}' },
   ]);
   expect(JSON.parse(stdout)).toMatchObject({
-    level: "WARN",
-    warning: expect.stringContaining("does not use: priority"),
-    warning_code: "unknown_send_options",
+    name: "SendRefused",
+    message: expect.stringMatching(/does not use: priority.*Nothing was sent/),
   });
 });
 

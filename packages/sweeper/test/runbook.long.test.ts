@@ -58,7 +58,7 @@ async function drawTitles(): Promise<Set<string>> {
     );
     // The card looks the warning's code up in a table.
     const doubled = overview.causes.map(
-      (cause) => ({ ...cause, code: "lost_work", reason: "unstable_id" }) as const,
+      (cause) => ({ ...cause, code: "lost_work", reason: "late_write" }) as const,
     );
     return [...causes, ...doubled].flatMap((one) =>
       one.severity === "info" ? [] : describe(one, overview),

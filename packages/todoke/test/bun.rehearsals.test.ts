@@ -72,14 +72,14 @@ test("refusals", async () => {
   await expect(tryEvent(paid, payload)).rejects.toMatchObject({ reason: "row_missing" });
 });
 
-test("a thrown error and a warning have their lines", async () => {
+test("a thrown error and a mistake have their lines", async () => {
   const error = new Error("No stock");
   const failing = defineEvent({ ...shape, write() { throw error; } });
   const refusal = await tryEvent(failing, payload).catch((thrown) => thrown);
   expect(refusal.cause).toBe(error);
   expect(refusal.detail).toMatch(/No stock \\(at events.test.ts:\\d+\\)/);
-  const { warnings } = await tryEvent(defineEvent(shape), payload, { row: [] });
-  expect(warnings.join()).toMatch(/did you mean rows.*\\(at events.test.ts:\\d+\\)/);
+  const mistake = await tryEvent(defineEvent({ ...shape, write() {} }), payload).catch((thrown) => thrown);
+  expect(mistake.detail).toMatch(/returned nothing.*\\(at events.test.ts:\\d+\\)/);
 });
 
 test("tryConsumer", async () => {

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { randomUUID } from "node:crypto";
 import { defineEvent, type LoadContext, NotYet } from "@todoke/core";
 import { dryRun } from "@todoke/core/consumer/dry-run";
@@ -8,6 +9,9 @@ import { describe, expect, test, vi } from "vitest";
 import * as z from "zod";
 
 const world = useWorld(startLoadWorld);
+
+/** Todoke stops each write that belongs to a call of `load`. */
+const asAnotherWriter = AsyncLocalStorage.snapshot();
 
 const Payload = z.object({ id: z.string(), mode: z.string().optional() });
 type Load = (payload: z.infer<typeof Payload>, context: LoadContext) => unknown;
@@ -60,7 +64,7 @@ describe("a duplicate", () => {
   ])("that is recorded while it loads is skipped, although it gets %s", async (_, result) => {
     const one = event();
     const late = storing(async () => {
-      await world.consumer([storing(() => "first")])([one]);
+      await asAnotherWriter(() => world.consumer([storing(() => "first")])([one]));
       return result();
     });
     expect(summarizeOutcomes(await world.consumer([late])([one]))).toEqual(["skipped"]);
@@ -157,18 +161,22 @@ test("no function sees what another one has changed in the payload or in loaded"
   expect(seen).toEqual([1, 2, 3].map(() => ["sent", "loaded"]));
 });
 
-test.each<[string, Load, string[]]>([
-  [
-    "reads with its own client",
-    ({ id }) => world.row(id).then(Boolean),
-    ["reads a row with its own client"],
-  ],
-  ["writes", ({ id }) => world.put({ pk: id }).then(Boolean), ["writes to DynamoDB"]],
-  ["uses get()", ({ id }, { get }) => get("Rows", { pk: id }, z.object({})), []],
-  ["reads nothing", () => 1, []],
-])("warnings for a load() that %s", async (_, load, texts) => {
+test.each<[string, Load]>([
+  ["reads with its own client", ({ id }) => world.row(id).then(Boolean)],
+  ["uses get()", ({ id }, { get }) => get("Rows", { pk: id }, z.object({}))],
+  ["reads nothing", () => 1],
+])("a load() that %s gets no warning", async (_, load) => {
   expect(summarizeOutcomes(await world.consumer([storing(load)])([event()]))).toEqual(["sent"]);
-  expect(world.warnings).toEqual(texts.map((text) => expect.stringContaining(text)));
+  expect(world.warnings).toEqual([]);
+});
+
+test("a load() that writes is a dead letter, and its write is stopped", async () => {
+  const one = event();
+  const writing = storing(({ id }) => world.put({ pk: id }).then(Boolean));
+  expect(await world.consumer([writing])([one])).toMatchObject([
+    { reason: "definition_failed", detail: expect.stringContaining("writes to DynamoDB") },
+  ]);
+  expect(await world.row(one.id)).toBeUndefined();
 });
 
 test("an event that runs out of time in a reload names the changed row as the cause", async () => {
@@ -180,7 +188,7 @@ test("an event that runs out of time in a reload names the changed row as the ca
         return new Promise(() => {});
       }
       await get("Rows", { pk: id }, z.object({}));
-      await world.put({ pk: id });
+      await asAnotherWriter(() => world.put({ pk: id }));
       timeLeft = 7_001;
       return 1;
     }),

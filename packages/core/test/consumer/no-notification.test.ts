@@ -82,13 +82,13 @@ test("a pending event is still published after notify was removed", async () => 
   expect(await world.bodies()).toMatchObject([{ old: true }]);
 });
 
+test("if notify is misspelled, the consumer does not start", () => {
+  const misspelled = defineEvent({ ...counted, ...Object({ notfy: () => ({}) }) });
+  expect(() => world.consumer([misspelled])).toThrow("notfy (did you mean notify?)");
+});
+
 test.each<[string, object, string]>([
   ["notify returns undefined", { notify: () => undefined }, "its result is undefined"],
-  [
-    "notify is misspelled",
-    { notfy: () => ({}) },
-    "no notify, and keys that Todoke does not use: notfy",
-  ],
   ["it has notify and notifyAfter", { notify: () => null, notifyAfter: () => null }, "Keep one"],
   ["notifyAfter has no transaction", { notifyAfter: () => null }, "needs a Postgres transaction()"],
 ])("if %s, nothing is written", async (_, mistake, detail) => {

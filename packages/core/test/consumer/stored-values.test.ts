@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { randomUUID } from "node:crypto";
 import { type AttributeValue, GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { NumberValue } from "@aws-sdk/lib-dynamodb";
@@ -11,6 +12,9 @@ import * as z from "zod";
 const world = useWorld(() => startLoadWorld());
 const TableName = "Rows";
 
+/** Todoke stops each write that belongs to a call of `load`. */
+const asAnotherWriter = AsyncLocalStorage.snapshot();
+
 type Item = Record<string, AttributeValue>;
 
 async function seed(item: Item, pk: string = randomUUID()): Promise<string> {
@@ -21,11 +25,10 @@ async function seed(item: Item, pk: string = randomUUID()): Promise<string> {
 const stored = async (pk: string) =>
   (await world.direct.send(new GetItemCommand({ TableName, Key: { pk: { S: pk } } }))).Item;
 
-/** Delivers one event, and expects that it is recorded. */
-async function run<Loaded>(
+function deliver<Loaded>(
   load: (get: Get) => Promise<Loaded>,
   write: (loaded: Loaded) => WriteInput[] = () => [],
-): Promise<void> {
+) {
   const event = defineEvent({
     type: "metered",
     schema: z.object({ id: z.string() }),
@@ -33,9 +36,12 @@ async function run<Loaded>(
     load: (_, { get }) => load(get),
     write: (_, { loaded }) => write(loaded),
   });
-  expect(summarizeOutcomes(await world.consumer([event])([{ id: randomUUID() }]))).toEqual([
-    "recorded",
-  ]);
+  return world.consumer([event])([{ id: randomUUID() }]);
+}
+
+/** Delivers one event, and expects that it is recorded. */
+async function run<Loaded>(...steps: Parameters<typeof deliver<Loaded>>): Promise<void> {
+  expect(summarizeOutcomes(await deliver(...steps))).toEqual(["recorded"]);
 }
 
 const entityOf = (entity: string, version = "1") =>
@@ -214,10 +220,15 @@ test("an entity's number that arrives as a bigint gets a warning", async () => {
   expect(world.warnings).toEqual([expect.stringMatching(/Rows\.energy .* returns a bigint/)]);
 });
 
-test("get warns of an option that it does not know", async () => {
-  await run((get) => get(TableName, { pk: "none" }, z.object({}), Object({ wrapNumber: true })));
-  expect(world.warnings).toEqual([
-    expect.stringContaining("wrapNumber (did you mean wrapNumbers?)"),
+test("an option that get does not know causes a dead letter", async () => {
+  const options = Object({ wrapNumber: true });
+  expect(
+    await deliver((get) => get(TableName, { pk: "none" }, z.object({}), options)),
+  ).toMatchObject([
+    {
+      reason: "definition_failed",
+      detail: expect.stringContaining("wrapNumber (did you mean wrapNumbers?)"),
+    },
   ]);
 });
 
@@ -256,16 +267,16 @@ describe("an attribute that the row lacks", () => {
     const seen: unknown[] = [];
     await run(async (get) => {
       seen.push(Object(await get(TableName, { pk }, schema)).locked);
-      await seed({ litres: { N: "5" }, locked: { BOOL: true } }, pk);
+      await asAnotherWriter(() => seed({ litres: { N: "5" }, locked: { BOOL: true } }, pk));
     });
     expect(seen).toEqual([undefined, true]);
-    expect(world.warnings.join()).not.toContain("names no attribute");
   });
 
-  test("gets a warning if the schema hides its names", async () => {
+  test("causes a dead letter if the schema hides its names", async () => {
     const pk = await seed({ litres: { N: "5" } });
     const hidden = z.any().transform((row) => Valve.parse(spread(row)));
-    await run((get) => get(TableName, { pk }, hidden));
-    expect(world.warnings).toEqual([expect.stringContaining("names no attribute")]);
+    expect(await deliver((get) => get(TableName, { pk }, hidden))).toMatchObject([
+      { reason: "definition_failed", detail: expect.stringContaining("names no attribute") },
+    ]);
   });
 });

@@ -122,7 +122,7 @@ test("a lost answer to once() does not fail the delivery", async () => {
 
 test("the first run also gets the JSON copy", async () => {
   const outcome = await deliver(async ({ remember }) => {
-    const copy = await remember(() => ({ at: new Date(0), list: [1, undefined], method() {} }));
+    const copy = await remember(() => ({ at: new Date(0), list: [1, undefined] }));
     expectTypeOf(copy).toEqualTypeOf<{ at: string; list: (number | null)[] }>();
     expect(copy).toStrictEqual({ at: "1970-01-01T00:00:00.000Z", list: [1, null] });
   });
@@ -149,14 +149,18 @@ test("a call that throws stores nothing", async () => {
 test.each([
   ["too large", "あ".repeat(140_000), /is 420012 bytes/],
   ["a Response", { answer: new Response("") }, /is not JSON.*a Response/],
+  ["a function", { method() {} }, /is not JSON.*function/],
   ["a bigint", 1n, /is not JSON.*BigInt/],
-])("a result that is %s fails for good, without a second call", async (_, result, why) => {
+])("a result that is %s is undelivered at once, without a second call", async (_, result, why) => {
   const call = vi.fn(() => result);
   for (const expected of [
     why,
     /^ResultRefused.*remove the attribute remembered from the item "ship/,
   ]) {
-    expect(await deliver(({ remember }) => remember(call))).toMatchObject(failed(expected));
+    expect(await deliver(({ remember }) => remember(call))).toMatchObject({
+      kind: "given-up",
+      error: expect.stringMatching(expected),
+    });
   }
   expect(call).toHaveBeenCalledTimes(1);
 });

@@ -5,6 +5,7 @@ import type { App } from "@todoke/local/base/app";
 import { app } from "./app.ts";
 
 const START = `
+import { DynamoDBClient, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/lambda/create-consumer";
 import { createSubscriber } from "@todoke/lambda/create-subscriber";
@@ -23,6 +24,12 @@ const add = (order_id) => ({
 });
 const counts = (name) => ({ eventId }, { once }) => once([add(name + " " + eventId)]);
 const fails = () => { throw new Error("The mail service answered 503"); };
+const ownClient = new DynamoDBClient();
+const writesLate = ({ id }) => {
+  const put = new PutItemCommand({ TableName: "Billing", Item: { pk: { S: id } } });
+  setImmediate(() => ownClient.send(put));
+  return [];
+};
 `;
 
 /** The consumer's `events`, and the options of each subscriber. All are code. */
@@ -44,7 +51,10 @@ const rewriteImports = (code: string): string =>
     .replace('"todoke/subscriber"', '"@todoke/lambda/create-subscriber"')
     .replace('"todoke"', '"@todoke/core/definition/event"');
 
-/** `counts(NAME)` is a handler that adds one to `times` in the row `NAME EVENT_ID` of Orders. */
+/**
+ * `counts(NAME)` is a handler that adds one to `times` in the row `NAME EVENT_ID` of Orders.
+ * `writesLate` is a `write` that causes the warning `late_write`.
+ */
 export function createChangingApp(initialCode: Code) {
   const folder = mkdtempSync(join(import.meta.dirname, ".changing-"));
   const toFunctionCode = (name: string) => ({ module: join(folder, `${name}.ts`) });

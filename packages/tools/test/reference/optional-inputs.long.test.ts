@@ -66,6 +66,8 @@ function strictInputs({ program, checker }: Project): string[] {
     for (const field of checker.getPropertiesOfType(type)) {
       const [declaration] = field.declarations;
       if (!declaration || !isOurs(declaration) || isPrivate(declaration)) continue;
+      // A field such as `[Symbol.iterator]?: never` only excludes types. No app fills it.
+      if (field.name.startsWith("__@")) continue;
       const inner = checker.getTypeOfSymbol(field);
       if (isInput && field.flags & SymbolFlags.Optional && inner && !allowsUndefined(field, inner))
         found.add(`${owner}: ${field.name}`);

@@ -141,17 +141,26 @@ test("the check finds what was lost before the upgrade, and each is sent again o
 
 test("lost work keeps its count and its mark", async () => {
   await markFixed(fixed, { problem: "conflict" });
-  await send(...named("coupon.asked", "coupon-3"), ...named("stock.counted", "stock-2"));
+  await send(...named("coupon.asked", "coupon-3"));
   const causes = await until(
-    "both have a new warning",
+    "it has a new warning",
     () => causesOf("lost_work"),
-    (found) => found.length === 2 && found.some(({ count }) => count === 3),
+    (found) => found.some(({ count }) => count === 3),
   );
   expect(causes).toHaveItems([
     { subscriber: "Mail", count: 3, since: expected.warnings.step_after_once.since },
-    { event_id: "stock-2", count: 1, fixed_up_to: fixed.failed_at },
   ]);
   expect(await markFixed(expected.warnings.step_after_once)).toMatchObject({ still_open: true });
+});
+
+test("a mistake that was lost work is now a dead letter, and its mark stays closed", async () => {
+  await send(...named("stock.counted", "stock-2"));
+  await club.isLogged({
+    event_id: "stock-2",
+    outcome: "dead-lettered",
+    reason: "definition_failed",
+  });
+  expect(await causesOf("lost_work")).toHaveItems([{ subscriber: "Mail" }]);
 });
 
 test("a chain that was too long continues after a redrive", async () => {
