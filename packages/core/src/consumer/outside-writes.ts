@@ -25,6 +25,16 @@ const STOPPED =
 /** ElectroDB's code for `go()` on an entity without a client, as the manual's entities are. */
 const NO_CLIENT = 1001;
 
+let nextTurn: Promise<void> | undefined;
+
+/** All callers go on together, so that their next reads share one request. */
+function waitOneTurn(): Promise<void> {
+  nextTurn ??= setImmediate().then(() => {
+    nextTurn = undefined;
+  });
+  return nextTurn;
+}
+
 /** Watches one call of `load()`, or one of `notify()` and `write()`. */
 export class OutsideWrites {
   readonly #run: Run;
@@ -44,7 +54,7 @@ export class OutsideWrites {
       new Promise((resolve) => resolve(this.#watch(step, load))),
     ]);
     // A write without `await` has created its request after one turn of the event loop.
-    await setImmediate();
+    await waitOneTurn();
     if (this.#mistake) throw this.#mistake.error;
     if (result.status === "rejected") throw result.reason;
     this.#isAccepted = true;
