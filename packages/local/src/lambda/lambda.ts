@@ -5,6 +5,7 @@ import { randomUUID } from "node:crypto";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as wait } from "node:timers/promises";
+import { parseThrownFacts } from "@todoke/core/base/error-facts";
 import { backoffMilliseconds } from "@todoke/core/base/time";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import { spawnOwn } from "../base/own-process.ts";
@@ -63,7 +64,9 @@ export type InvocationOutcome =
 export function describeError({ errorType, errorMessage, stackTrace }: HandlerError): string {
   const stack = stackTrace.join("\n  ");
   const location = sourceLocation(Object.assign(new Error(errorMessage), { stack }), new Map());
-  const at = location && !location.includes(RUNTIME_FILE) ? ` (at ${location})` : "";
+  // The error of a wrong setup already names the line of its definition.
+  const isNeeded = parseThrownFacts(`${errorMessage}`).location === undefined;
+  const at = location && isNeeded && !location.includes(RUNTIME_FILE) ? ` (at ${location})` : "";
   return `${errorType}: ${errorMessage}${at}`;
 }
 

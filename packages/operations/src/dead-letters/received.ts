@@ -286,6 +286,7 @@ export async function readUndeliveredMessages(
     const facts = {
       ...(statedFacts?.case ? { case: statedFacts.case } : parseThrownFacts(failure.detail ?? "")),
       ...toEarlierAttempt(statedFacts),
+      ...(statedFacts?.mistake && { mistake: statedFacts.mistake }),
     };
     return { message, failure: { ...failure, facts }, isCopy, isMoved, retryRow: attempt?.row };
   });
