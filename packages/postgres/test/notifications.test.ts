@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import { GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { defineEvent, type EventType, NotYet, RetryAfter } from "@todoke/core";
 import { createRegistry } from "@todoke/core/definition/event";
 import { formatWarning } from "@todoke/core/diagnostics/warnings";
@@ -173,6 +174,26 @@ test("a function that returns NotYet commits nothing", async () => {
     ["definition_failed"],
     0,
   ]);
+});
+
+test("a write with the app's own client in notifyAfter is stopped, and nothing commits", async () => {
+  const [id, Key] = [randomUUID(), { event_id: { S: randomUUID() } }];
+  const { direct } = world.aws;
+  const event = defineEvent({
+    ...base,
+    write: insert,
+    notifyAfter: () => {
+      void direct.send(new PutItemCommand({ TableName: "ProcessedEvents", Item: Key }));
+      return { body: {} };
+    },
+  });
+  expect(await consumer(event)(id)).toMatchObject([
+    { detail: expect.stringContaining("notifyAfter() failed: It writes to DynamoDB") },
+  ]);
+  const { Item } = await direct.send(new GetItemCommand({ TableName: "ProcessedEvents", Key }));
+  expect([Item, await changes(), await world.receipts()]).toEqual([undefined, 0, 0]);
+  expect(summarizeOutcomes(await consumer(changed)(id))).toEqual(["sent"]);
+  expect(await changes()).toBe(1);
 });
 
 test("a decision against a notification is stored too", async () => {

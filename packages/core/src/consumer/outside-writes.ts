@@ -35,7 +35,7 @@ function waitOneTurn(): Promise<void> {
   return nextTurn;
 }
 
-/** Watches one call of `load()`, or one of `notify()` and `write()`. */
+/** Watches one call of `load()`, one of `notify()` and `write()`, or one of `notifyAfter()`. */
 export class OutsideWrites {
   readonly #run: Run;
   /** The promises that synchronous code has created. */
