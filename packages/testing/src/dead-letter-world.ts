@@ -134,6 +134,7 @@ export async function startDeadLetterWorld(options: ApiWorldOptions = {}) {
         await sqs.send(new PurgeQueueCommand({ QueueUrl: url }));
       }
       await world.rows.clear("ProcessedEvents", "Ops", "TodokeDeadLetters");
+      if (options.tables) return;
       // An order's row without its receipt would refuse the next test's event with that id.
       for (const { order_id } of await world.rows.all("Orders"))
         await world.rows.delete("Orders", { order_id });
