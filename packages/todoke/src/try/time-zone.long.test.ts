@@ -67,6 +67,12 @@ test("TZ in .env.test wins over the shell", () => {
   );
 });
 
+test("TZ in .env.test can have the POSIX form", () => {
+  expect(runTests("UTC", "node:test", { ".env.test": "TZ=JST-9" })).toContain(
+    "2030-07-01T00:00:00.000Z 2030-07-01T00:00:00.000Z",
+  );
+});
+
 test.each(["Asia/Tokio", "+09:00"])("TZ=%s, which Node takes for UTC, is refused", (zone) => {
   expect(runTests("UTC", "node:test", { ".env.test": `TZ=${zone}` })).toContain(
     `TZ in .env.test is "${zone}", which is not the name of a time zone`,

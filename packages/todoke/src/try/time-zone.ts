@@ -55,7 +55,10 @@ function findFault(zone: string): string | undefined {
 }
 
 /** @returns undefined if the zone is unknown */
-function createTimeFormat(timeZone: string): Intl.DateTimeFormat | undefined {
+function createTimeFormat(zone: string): Intl.DateTimeFormat | undefined {
+  // Node also takes the POSIX form, such as JST-9. `Intl` has these offsets under other names.
+  const [, hours] = /^[A-Z]{3,}([+-]?\d+)$/.exec(zone) ?? [];
+  const timeZone = hours ? `Etc/GMT${Number(hours) < 0 ? "" : "+"}${Number(hours)}` : zone;
   try {
     return new Intl.DateTimeFormat("en-GB", { timeZone, timeStyle: "short" });
   } catch {
