@@ -26,12 +26,13 @@ export function assertCanBeSuperseded(
   // The item has one field, such as `Put` or `Update`.
   const [[action, params] = []] = Object.entries(item);
   const { ConditionExpression: condition = "", ExpressionAttributeNames: names = {} } = params;
-  const composites = item.Update ? findNeededComposites(item.Update, business) : [];
+  const composites = new Set(item.Update ? findNeededComposites(item.Update, business) : []);
   const isImplied = (term: string) => {
     const [, existing, compared] = /^(?:attribute_exists(#?\w+)|(#\w+)=:\w+)$/.exec(term) ?? [];
+    // `composite()` compares each attribute once, so a second comparison is the app's own.
     return existing
       ? keyNames.includes(names[existing] ?? existing)
-      : composites.includes(names[compared ?? ""]);
+      : composites.delete(names[compared ?? ""]);
   };
   const terms = String(condition)
     .split(/\bAND\b/i)
@@ -94,10 +95,10 @@ function findNeededComposites(update: Update, business: BusinessWrite): string[]
  *
  *     (attribute_exists(#pk) AND #shop = :shop0) AND #region = :region0 AND #at < :at0
  *
- * A single `where()` never gives that bracket.
+ * A single `where()` gives that bracket only if the app writes it.
  */
 const LEADING_EQUATIONS =
-  /^\((?:attribute_exists\(#\w+\) AND )*#\w+ = :\w+\) AND (?:#\w+ = :\w+ AND )*/;
+  /^\((?:attribute_exists\(#\w+\) AND )*#\w+ = :\w+\) AND (?:#\w+ = :\w+(?: AND |$))*/;
 
 function findLeadingComposites(update: Update, business: BusinessWrite): string[] {
   const [leading] = LEADING_EQUATIONS.exec(update.ConditionExpression ?? "") ?? [];
@@ -119,11 +120,26 @@ function listKeyParts(
     .map((name) => attributes[name]?.field ?? name);
 }
 
-/** The operands of `ADD a :a`, `a + :a`, `a - :a` and `:a + a`. */
-const AMOUNTS = /(?<=[\w\]]\s*|[+-]\s*):\w+|:\w+(?=\s*[+-])/g;
+/** `a :a` in an `ADD`. In a `DELETE`, the value is a set. */
+const ADDED_VALUE = /(?<=[\w\]]\s*):\w+/g;
+
+/** An assignment in a `SET`. Its right side ends at the next comma or clause. */
+const ASSIGNMENT =
+  /([^\s,=]+)\s*=((?:if_not_exists\s*\([^()]*\)|(?!\s(?:ADD|REMOVE|DELETE)\s)[^,])+)/gi;
 
 /** Whether the write adds to a number or subtracts from it. A later event does not make up for that. */
 export function changesAmount({ Update }: TransactWriteItem): boolean {
-  const operands = Update?.UpdateExpression?.match(AMOUNTS) ?? [];
-  return operands.some((name) => Number(Update?.ExpressionAttributeValues?.[name]?.N ?? 0) !== 0);
+  const { UpdateExpression = "", ExpressionAttributeNames: names = {} } = Update ?? {};
+  const readNumber = (name: string) => Number(Update?.ExpressionAttributeValues?.[name]?.N ?? 0);
+  const isAdded = UpdateExpression.match(ADDED_VALUE)?.some((name) => readNumber(name) !== 0);
+  if (isAdded) return true;
+  const resolve = (path: string) => path.replace(/#\w+/g, (name) => names[name] ?? name);
+  return [...UpdateExpression.matchAll(ASSIGNMENT)].some(([, target = "", value = ""]) => {
+    const operands = value
+      .split(/[+-]/)
+      .map((operand) => operand.replace(/if_not_exists|,.*|[()\s]/g, ""));
+    const others = operands.filter((operand) => resolve(operand) !== resolve(target));
+    const isZero = (operand: string) => operand.startsWith(":") && readNumber(operand) === 0;
+    return operands.length === 2 && others.length < 2 && !others.some(isZero);
+  });
 }

@@ -208,10 +208,15 @@ describe("an event that would be superseded", { timeout: 60_000 }, () => {
         at: { type: "number" },
         yen: { type: "number" },
         branch: { type: "string" },
+        clerk: { type: "string" },
       },
       indexes: {
         byId: { pk: { field: "pk", composite: ["id"] } },
-        byBranch: { index: "byBranch", pk: { field: "branchKey", composite: ["branch"] } },
+        byBranch: {
+          index: "byBranch",
+          pk: { field: "branchKey", composite: ["branch"] },
+          sk: { field: "clerkKey", composite: ["clerk"] },
+        },
       },
     },
     { table: "Accounts" },
@@ -230,7 +235,7 @@ describe("an event that would be superseded", { timeout: 60_000 }, () => {
         write: () => writes,
       }),
       {},
-      { rows: [Account.put({ ...key, at: 2, yen: 100, branch: "kobe" }), ...rows] },
+      { rows: [Account.put({ ...key, at: 2, yen: 100, branch: "kobe", clerk: "Ito" }), ...rows] },
     ).catch((error: unknown) => error);
 
   const lostAmount = { reason: "definition_failed", detail: expect.stringContaining("an amount") };
@@ -252,23 +257,50 @@ describe("an event that would be superseded", { timeout: 60_000 }, () => {
       [ifNewer(3, patch(3).composite({ branch: "nara" }))],
       otherBranch,
     ],
+    [
+      "states another value in the last part of composite(), without where()",
+      [unlessSuperseded(patch(3).composite({ branch: "kobe", clerk: "Abe" }))],
+      { reason: "business_conflict" },
+    ],
   ])("is refused if it %s", async (_, writes, refusal) => {
     expect(await deliver(writes)).toMatchObject({ ...refusal, rows: [{ at: 2, yen: 100 }] });
   });
 
-  test.each(["ADD yen :n", "ADD yen:n", "SET yen = yen-:n", "SET yen = :n + yen"])(
-    "is refused if it has the expression %s",
-    async (UpdateExpression) => {
-      const Update = {
-        TableName: "Accounts",
-        Key: { pk: "sum" },
-        UpdateExpression,
-        ExpressionAttributeValues: { ":n": 5 },
-      };
-      const stored = { Put: { TableName: "Accounts", Item: { pk: "sum", yen: 0 } } };
-      expect(await deliver([ifNewer(1), { Update }], stored)).toMatchObject(lostAmount);
+  const deliverWith = (UpdateExpression: string) => {
+    const Update = {
+      TableName: "Accounts",
+      Key: { pk: "sum" },
+      UpdateExpression,
+      ...(UpdateExpression.includes(":n") && { ExpressionAttributeValues: { ":n": 5 } }),
+    };
+    const stored = { Put: { TableName: "Accounts", Item: { pk: "sum", yen: 0, price: 2 } } };
+    return deliver([ifNewer(1), { Update }], stored);
+  };
+
+  test.each([
+    "ADD yen :n",
+    "ADD yen:n",
+    "SET yen = yen-:n",
+    "SET yen = :n + yen",
+    "SET yen = yen + price",
+    "SET a = :n, yen = if_not_exists(yen, :n) + price REMOVE b",
+  ])("is refused if it has the expression %s", async (expression) => {
+    expect(await deliverWith(expression)).toMatchObject(lostAmount);
+  });
+
+  test.each(["SET yen = :n + :n", "SET yen = price + :n", "SET yen = if_not_exists(yen, :n)"])(
+    "is superseded if it has the expression %s",
+    async (expression) => {
+      expect(await deliverWith(expression)).toMatchObject({ outcome: "superseded" });
     },
   );
+
+  test("may compare an attribute of composite() in where() too", async () => {
+    const write = patch(3).set({ clerk: "Abe" }).composite({ branch: "kobe" });
+    expect(
+      await deliver([unlessSuperseded(write.where((row, { eq }) => eq(row.branch, "kobe")))]),
+    ).toMatchObject({ outcome: "recorded" });
+  });
 
   test.each<[string, WriteInput]>([
     ["adds 0", ifNewer(1, patch(1).add({ yen: 0 }))],
