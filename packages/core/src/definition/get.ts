@@ -278,7 +278,7 @@ function toTableRequest(
       const result = await schema["~standard"].validate(watched.row);
       if (!watched.addNamesBehindCopy(schema)) {
         throw new DefinitionFault(
-          `The schema of a get() on ${table} names no attribute, so Todoke cannot guard one that the row lacks. Name each attribute that you use in an object schema`,
+          `The schema of a get() on ${table} names no attribute, so Todoke cannot guard one that the row lacks. Name each attribute that you use in an object schema. To test only that the row exists, use z.object({})`,
         );
       }
       if (result.issues) {

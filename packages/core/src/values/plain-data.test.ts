@@ -255,6 +255,16 @@ test.each<[string, unknown, string]>([
     })(),
     '{"id":1}',
   ],
+  [
+    "an instance with only a private method",
+    new (class {
+      id = this.#first();
+      #first() {
+        return 1;
+      }
+    })(),
+    '{"id":1}',
+  ],
 ])("%s is ordinary JSON", (_, value, json) => {
   expect(notify({ body: { value } }).body).toBe(
     `{"event_id":"1","event_type":"t","value":${json}}`,
@@ -338,5 +348,17 @@ test("a row refuses an instance with a function as a field, and names its class"
   class Box {}
   expect(() => store(Object.assign(new Box(), { constructor: Box }))).toThrow(
     "Scales.value is an instance of Box, which",
+  );
+});
+
+test("a body's toJSON() may turn its dates into texts, because that loses nothing", () => {
+  class Paid {
+    at = new Date(0);
+    toJSON() {
+      return { at: this.at.toISOString() };
+    }
+  }
+  expect(notify({ body: new Paid() }).body).toBe(
+    '{"event_id":"1","event_type":"t","at":"1970-01-01T00:00:00.000Z"}',
   );
 });

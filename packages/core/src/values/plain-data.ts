@@ -99,9 +99,20 @@ function describeLossyInstance(value: unknown): string | undefined {
   // Such as a BigNumber, whose own fields are `s`, `e` and `c`.
   const { toJSON } = instance;
   const hasOtherForm =
-    typeof toJSON === "function" && !isDeepStrictEqual(toJSON.call(instance), { ...instance });
+    typeof toJSON === "function" &&
+    !isDeepStrictEqual(withDatesAsText(toJSON.call(instance)), withDatesAsText({ ...instance }));
   return hasOtherForm ? `${what} with toJSON()` : undefined;
 }
+
+const withDatesAsText = (fields: unknown): unknown =>
+  classifyValue(fields) === "object"
+    ? Object.fromEntries(
+        Object.entries(asObject(fields)).map(([name, value]) => [
+          name,
+          types.isDate(value) ? value.toJSON() : value,
+        ]),
+      )
+    : fields;
 
 /** These can have own fields, which are not their content. */
 const isBuiltIn = (value: object): boolean =>
@@ -131,7 +142,10 @@ function listPrototypes(value: object): object[] {
   return isLast ? [] : [prototype, ...listPrototypes(prototype)];
 }
 
+/** A private method holds no content. */
+const PRIVATE_FIELD = /this\.#[\p{ID_Continue}$]+(?![\p{ID_Continue}$(])/u;
+
 /** Only the source of a class shows its private fields. */
 export const hasPrivateFields = (value: object): boolean =>
   Object.getPrototypeOf(value) !== Array.prototype &&
-  listPrototypes(value).some((prototype) => String(prototype.constructor).includes("this.#"));
+  listPrototypes(value).some((prototype) => PRIVATE_FIELD.test(String(prototype.constructor)));
