@@ -201,6 +201,14 @@ describe("--once", () => {
     expect(status).toBe(1);
   });
 
+  test("exits with 1 if DynamoDB refuses a definition's expression", async () => {
+    const update = `{ TableName: Resource.Prices.name, Key: { pk: "a" }, UpdateExpression: "SET a = :a" }`;
+    const invalid = events.replace("check(version);", `return [{ Update: ${update} }];`);
+    const { status, stdout } = await startWith({ "src/events.ts": invalid }, [priced(5)]);
+    expect(stdout).toMatch(/because of 1 mistake in your app:\n {2}priced: .*UpdateExpression/);
+    expect(status).toBe(1);
+  });
+
   test("exits with 1 if a wildcard would delete a type that is similar to a defined one", async () => {
     const withWildcard = events
       .replace('type: "priced"', 'type: "tea.priced"')

@@ -84,7 +84,7 @@ export function verdictOf(
  * @param suspects the writes that it may be about
  */
 export function refusedByDynamoDb(
-  { redact }: PlannedEvent,
+  { redact, receipt }: PlannedEvent,
   error: string,
   suspects: readonly Write[],
   tableKeys: TableKeys | undefined,
@@ -98,7 +98,9 @@ export function refusedByDynamoDb(
   );
   const place = tables.size > 0 ? ` (${[...tables].join(", or ")})` : "";
   const detail = (redact ? redact(error) : error) + place;
-  return { kind: "refused", reason: "write_refused", detail };
+  // A subscriber's event has no `receipt`, and its handler may catch this refusal.
+  const facts = receipt && { facts: { mistake: true as const } };
+  return { kind: "refused", reason: "write_refused", detail, ...facts };
 }
 
 /** A row that the event has read with `get` is no longer the same. The event must be loaded again. */
