@@ -1,4 +1,4 @@
-import { randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { wrapInSnsEnvelope } from "@todoke/testing/queue-record";
 import { Entity } from "electrodb";
 import { describe, expect, test, vi } from "vitest";
@@ -252,16 +252,57 @@ describe("an event id", () => {
     expect(resultsOf(app, withJsonText)[0]).toMatch(/^invalid_event_id/);
   });
 
+  test.each<[string, (payload: { order: string; size: null }) => string]>([
+    ["null-route/O-2668479", ({ order }) => `null-route/${order}`],
+    ["O-2668479/null", ({ order, size }) => [order, size ?? "null"].join("/")],
+    ['["O-2668479",null]', ({ order, size }) => JSON.stringify([order, size])],
+    ["NaN-cIKz", ({ order }) => createHash("sha256").update(order).digest("base64url")],
+  ])("can be %s, in which no part is missing", (id, eventId) => {
+    const ordered = { type: "t", data: { order: "O-2668479", size: null } };
+    expect(eventOf({ eventId: Object(eventId) }, ordered).eventId).toContain(id);
+  });
+
+  test("cannot be a list in which JSON has turned a missing part into null", () => {
+    const app: App = { eventId: (payload) => JSON.stringify(["a", Object(payload).id]) };
+    expect(resultsOf(app, event)[0]).toMatch(/^invalid_event_id/);
+  });
+
+  const today = () => new Date().toISOString().slice(0, 10);
+  const stamped = () => ({ type: "t", data: { id: Math.floor(Date.now() / 1_000) } });
   const UNSTABLE = /^invalid_event_id: The event gets another id each time.*\.ts:\d+\)$/;
 
   test.each<[string, App]>([
     ["a random value", { eventId: () => randomUUID() }],
     ["Date.now()", { eventId: () => Date.now() }],
-    ["today's date", { eventId: () => `report-${new Date().toISOString().slice(0, 10)}` }],
+    ["today's date", { eventId: () => `report-${today()}` }],
+    ["Temporal's date", { eventId: () => String(Temporal.Now.plainDateISO()) }],
+    ["a time that split() adds", { ...byId, split: () => [stamped()] }],
     ["a schema's default", { ...byId, schema: z.object({ id: z.string().default(randomUUID) }) }],
     ["split()", { ...byId, split: () => [{ type: "t", data: { id: randomUUID() } }] }],
   ])("cannot change with each delivery: %s", (_, app) => {
     expect(resultsOf(app, event)).toEqual([expect.stringMatching(UNSTABLE)]);
+  });
+
+  test("cannot have today's date if the schema refuses a time in the future", () => {
+    const schema = z.object({ at: z.number().refine((at) => at <= Date.now()) });
+    const recent = { type: "t", data: { at: Date.now() } };
+    expect(resultsOf({ schema, eventId: today }, recent)).toEqual([
+      expect.stringMatching(UNSTABLE),
+    ]);
+  });
+
+  test.each<[string, (age: number) => boolean, string[]]>([
+    ["old ones", (age) => age < 7, ["new", "recent"]],
+    ["future ones", (age) => age >= 0, ["new", "old", "recent"]],
+    ["both", (age) => age >= 0 && age < 7, ["new", "recent"]],
+  ])("is stable if split() filters events by their age, and drops %s", (_, isWanted, ids) => {
+    const [now, day] = [Date.now(), 86_400_000];
+    const times = Object.entries({ new: now, old: now - 7.5 * day, recent: now - 2 * day });
+    const split = () =>
+      times
+        .filter(([, at]) => isWanted((Date.now() - at) / day))
+        .map(([id]) => ({ type: "t", data: { id } }));
+    expect(resultsOf({ ...byId, split }, event)).toEqual(ids.map((id) => `{"id":"${id}"}`));
   });
 
   test("is tested for each event, not only for the first", () => {
@@ -275,6 +316,16 @@ describe("an event id", () => {
   test.each<[string, App]>([
     ["a schema's constant default", { schema: z.object({ id: z.string().default("a") }) }],
     ["split()", { split: () => [{ type: "t", data: { id: "a" } }] }],
+    ["a test of a constructor", { eventId: () => (new Date(0).constructor === Date ? "a" : "b") }],
+    [
+      "another field of the definition",
+      {
+        aliases: ["a"],
+        eventId() {
+          return this.aliases?.[0];
+        },
+      },
+    ],
     [
       "a schema that refuses a time in the future",
       {

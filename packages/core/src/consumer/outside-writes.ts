@@ -5,6 +5,7 @@ import { setImmediate } from "node:timers/promises";
 import { DefinitionFault } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
 import { runWithTimeout } from "../base/timeout.ts";
+import type { EventType } from "../definition/event.ts";
 import { catchBackgroundErrors } from "../hooks/background-errors.ts";
 import { watchDynamoDbWrites } from "../hooks/dynamodb-writes.ts";
 import { watchPromises } from "../hooks/promises.ts";
@@ -19,10 +20,14 @@ import {
 /** The SDK creates its request within milliseconds. Other work, such as a logger's, can take longer. */
 const STARTED_WORK_MILLISECONDS = 500;
 
+/** For a type whose work has outlasted that wait. Otherwise a slow logger would delay each event. */
+const SHORT_WAIT_MILLISECONDS = 20;
+const typesWithSlowWork = new WeakSet<EventType>();
+
 const STOPPED =
   "It writes to DynamoDB with its own client, as go() does. Todoke has stopped that write, because it is outside the transaction. Return it from write() instead";
 
-/** ElectroDB's code for `go()` on an entity without a client, as the manual's entities are. */
+/** ElectroDB's code for `go()` on an entity without a client. */
 const NO_CLIENT = 1001;
 
 let nextTurn: Promise<void> | undefined;
@@ -35,7 +40,7 @@ function waitOneTurn(): Promise<void> {
   return nextTurn;
 }
 
-/** Watches one call of `load()`, one of `notify()` and `write()`, or one of `notifyAfter()`. */
+/** Watches one run of `load()`, `notify()` and `write()`, or one call of `notifyAfter()`. */
 export class OutsideWrites {
   readonly #run: Run;
   /** The promises that synchronous code has created. */
@@ -57,17 +62,22 @@ export class OutsideWrites {
     await waitOneTurn();
     if (this.#mistake) throw this.#mistake.error;
     if (result.status === "rejected") throw result.reason;
-    this.#isAccepted = true;
     return result.value;
   }
 
   /** For the function in `run.step`, which must be synchronous. */
   watchStep<Result>(call: () => Result): Result {
     const { step } = this.#run;
-    const created: Promise<unknown>[] = [];
+    const created = new Map<Promise<unknown>, boolean>();
     const result = this.#watch(step, () => watchPromises(created, call));
-    for (const promise of created)
-      this.#started.push(promise.catch((error) => this.#noteFailure(error, step, true)));
+    for (const [promise, isContinued] of created) {
+      const onFailure = (error: unknown) => {
+        // This function cannot use a result, so no call of ElectroDB in it is right.
+        if (asObject(error).isElectroError && !this.#isAccepted) this.#noteMistake(step);
+        if (!isContinued) this.#warnOfFailure(error);
+      };
+      this.#started.push(promise.catch(onFailure));
+    }
     return result;
   }
 
@@ -84,8 +94,17 @@ export class OutsideWrites {
       return refuseAfterError(this.#mistake.error, { ...this.#run, step: this.#mistake.step });
     };
     if (this.#started.length === 0 && this.#mistake === undefined) return void decide();
-    const waitForWork = async () => void (await Promise.all(this.#started));
-    return runWithTimeout(STARTED_WORK_MILLISECONDS, waitForWork, () => undefined).then(decide);
+    return this.#waitForWork().then(decide);
+  }
+
+  #waitForWork(): Promise<unknown> {
+    const { type } = this.#run;
+    const isSlow = type !== undefined && typesWithSlowWork.has(type);
+    return runWithTimeout(
+      isSlow ? SHORT_WAIT_MILLISECONDS : STARTED_WORK_MILLISECONDS,
+      () => Promise.all(this.#started),
+      () => type && typesWithSlowWork.add(type),
+    );
   }
 
   #watch<Result>(step: string, call: () => Result): Result {
@@ -94,10 +113,13 @@ export class OutsideWrites {
       createEventWarner(this.#run)({ code: "late_write", step });
       return undefined;
     };
-    return catchBackgroundErrors(
-      () => watchDynamoDbWrites(onWrite, call),
-      (error) => this.#noteFailure(error, step, false),
-    );
+    const onFailure = (error: unknown) => {
+      const { isElectroError, code } = asObject(error);
+      // `go()` can fail before it makes a request.
+      if (isElectroError && code === NO_CLIENT && !this.#isAccepted) this.#noteMistake(step);
+      this.#warnOfFailure(error);
+    };
+    return catchBackgroundErrors(() => watchDynamoDbWrites(onWrite, call), onFailure);
   }
 
   #noteMistake(step: string): DefinitionFault {
@@ -105,12 +127,7 @@ export class OutsideWrites {
     return this.#mistake.error;
   }
 
-  /** @param isSynchronous the function cannot use a result, so no call of ElectroDB in it is right */
-  #noteFailure(error: unknown, step: string, isSynchronous: boolean): void {
-    const { isElectroError, code } = asObject(error);
-    // `go()` can fail before it makes a request.
-    const isFailedGo = isElectroError && (isSynchronous || code === NO_CLIENT);
-    if (isFailedGo && !this.#isAccepted) this.#noteMistake(step);
+  #warnOfFailure(error: unknown): void {
     // The stopped write fails too, and its dead letter already says why.
     if (this.#mistake) return;
     const cause = describeAppError(error, this.#run);

@@ -13,6 +13,9 @@ export function toEventId(id: Json | undefined): string {
 const PLACEHOLDER =
   /undefined|\[object \w+\]|Invalid Date|(?<![a-zA-Z\d])(?:null|NaN)(?![a-zA-Z\d])/g;
 
+/** SHA-256 in base64 or base64url. About one in a million has `NaN` or `null` between two signs. */
+const HASH = /[A-Za-z\d+/]{43}=|(?<![\w-])(?=[\w-]*[A-Z][\w-]*[A-Z][\w-]*[A-Z])[\w-]{43}(?![\w-])/g;
+
 /** Why the id is refused, if it is. */
 export function findEventIdFault(eventId: string): string | undefined {
   if (eventId === "")
@@ -33,10 +36,13 @@ export function findEventIdFault(eventId: string): string | undefined {
  * word, as in `undefined.png`.
  *
  * @param sent all that the message holds
+ * @param source the text of `eventId()`, which can have the word in a constant, as in `null-route/` or `?? "null"`
  * @returns a word that stands for a missing part, if the id has one
  */
-export function findPlaceholder(eventId: string, sent: unknown): string | undefined {
+export function findPlaceholder(eventId: string, sent: unknown, source = ""): string | undefined {
   function hasWord(value: unknown, word: string): boolean {
+    // An id such as `["order-1",null]` has a place for each part, and shows a null that was sent.
+    if (value === null) return word === "null" && parseStructure(eventId) !== undefined;
     if (typeof value === "object" && value !== null)
       return Object.entries(value).some(([key, part]) => key === word || hasWord(part, word));
     if (typeof value !== "string") return false;
@@ -47,5 +53,9 @@ export function findPlaceholder(eventId: string, sent: unknown): string | undefi
     const text = value.replace(/%[\dA-F]{2}/gi, "/");
     return `${text} ${text.toLowerCase()}`.match(PLACEHOLDER)?.includes(word) ?? false;
   }
-  return eventId.match(PLACEHOLDER)?.find((word) => !hasWord(sent, word));
+  const isConstant = (word: string) =>
+    (word === "null" && /["'`]null["'`]/.test(source)) ||
+    [..."-_/#"].some((mark) => source.includes(word + mark) || source.includes(mark + word));
+  const words = eventId.replace(HASH, "").match(PLACEHOLDER);
+  return words?.find((word) => !hasWord(sent, word) && !isConstant(word));
 }

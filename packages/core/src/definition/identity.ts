@@ -10,7 +10,7 @@ export function assertIsComparable(identity: Json | undefined, payload: Json): v
   const what = describeEmpty(identity, payload) ?? findUncomparedPart(identity);
   if (what === undefined) return;
   throw new DefinitionFault(
-    `It returned ${what}, which is equal for all events. Return the fields to compare, as plain values`,
+    `It returned ${what}, which is equal for all events. Return the fields to compare, as plain values. Write an optional one as { name: value ?? null }`,
   );
 }
 

@@ -1,12 +1,20 @@
 import { promiseHooks } from "node:v8";
 
-/** Runs synchronous code, and adds each promise that it creates to `started`. In Bun it adds none. */
-export function watchPromises<Result>(started: Promise<unknown>[], run: () => Result): Result {
+/**
+ * Runs synchronous code, and adds each promise that it creates to `started`. In Bun it adds none.
+ *
+ * @param started its values say whether the code has continued that promise with `then`, `catch` or `await`
+ */
+export function watchPromises<Result>(
+  started: Map<Promise<unknown>, boolean>,
+  run: () => Result,
+): Result {
   // Bun has no V8, and its `onInit` throws.
   if (process.versions.bun) return run();
-  const stop = promiseHooks.onInit((promise) => {
+  const stop = promiseHooks.onInit((promise, parent) => {
+    if (started.has(parent)) started.set(parent, true);
     // A query fragment of postgres.js is a subclass of Promise, and starts nothing.
-    if (Object.getPrototypeOf(promise) === Promise.prototype) started.push(promise);
+    if (Object.getPrototypeOf(promise) === Promise.prototype) started.set(promise, false);
   });
   try {
     return run();

@@ -5,16 +5,18 @@ import type { Guard } from "../definition/guard.ts";
 import type { Write } from "../definition/write.ts";
 import { toItem } from "../dynamodb/attribute-value.ts";
 
+const keepDigits = (text: string) => text.replace(/\D/g, "");
+
 /** @returns the guard that the write's row does not exist, if its key holds the time */
 export function guardTimeKey(
   { item, table, key, rowId }: Write,
   recordedAt: string,
 ): Guard | undefined {
   if (key === undefined || !(item.Put || item.Update)) return undefined;
-  // ElectroDB lowercases keys.
-  const text = Object.values(key).join().toLowerCase();
+  // An app can leave out the separators, and ElectroDB lowercases keys.
+  const digits = keepDigits(Object.values(key).join());
   const hasTime =
-    text.includes(recordedAt.toLowerCase()) || text.includes(String(Date.parse(recordedAt)));
+    digits.includes(keepDigits(recordedAt)) || digits.includes(String(Date.parse(recordedAt)));
   if (!hasTime) return undefined;
   const declared = new Set<string>();
   return {
@@ -28,21 +30,50 @@ export function guardTimeKey(
 }
 
 /**
- * @param rowIds the event's rows that are keyed by the time of the batch
- * @returns the milliseconds to add to that time. Each call for one event gets the same.
+ * The time of one event. It never goes back within a batch, because an app can compare `recordedAt`
+ * with a row's time, and would take a later event for an older one.
  */
-export type ClaimTime = (eventId: string, rowIds: readonly string[]) => number;
+export interface EventTime {
+  /** Epoch milliseconds: the time with which the definition must run. */
+  get(): number;
+  /**
+   * Call it when the definition has run. The first call fixes the time, and can make it later.
+   *
+   * @param rowIds the event's rows that are keyed by the time of that run
+   */
+  claim(rowIds: readonly string[]): void;
+}
+
+/**
+ * Call it for each event, in the order of the batch.
+ *
+ * @param group the event's message group, on a FIFO queue
+ */
+export type CreateEventTime = (now: number, group: string | undefined) => EventTime;
 
 /** For one batch. */
-export function createTimeClaims(): ClaimTime {
-  const offsetByEvent = new Map<string, number>();
-  const nextOffsetByRow = new Map<string, number>();
-  return (eventId, rowIds) => {
-    const earlier = offsetByEvent.get(eventId);
-    if (earlier !== undefined) return earlier;
-    const offset = Math.max(0, ...rowIds.map((rowId) => nextOffsetByRow.get(rowId) ?? 0));
-    offsetByEvent.set(eventId, offset);
-    for (const rowId of rowIds) nextOffsetByRow.set(rowId, offset + 1);
-    return offset;
+export function createEventTimes(): CreateEventTime {
+  const takenRows = new Set<string>();
+  const events: { readonly group: string | undefined; offset?: number }[] = [];
+  let highest = 0;
+  return (now, group) => {
+    const event: (typeof events)[number] = { group };
+    const next = events.push(event);
+    // An event with load() runs late, when the events behind it can have their times already. If it
+    // cannot get a free time before theirs, its guard fails, and it is redelivered.
+    const limit = (wanted: number) => {
+      if (wanted === 0 || group === undefined) return wanted;
+      const behind = events.slice(next).filter((other) => other.group === group);
+      return behind.reduce((lowest, { offset = lowest }) => Math.min(lowest, offset), wanted);
+    };
+    return {
+      get: () => now + (event.offset ?? limit(highest)),
+      claim(rowIds) {
+        const isTaken = rowIds.some((rowId) => takenRows.has(rowId));
+        for (const rowId of rowIds) takenRows.add(rowId);
+        event.offset ??= limit(isTaken ? highest + 1 : highest);
+        highest = Math.max(highest, event.offset);
+      },
+    };
   };
 }

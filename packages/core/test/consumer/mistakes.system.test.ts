@@ -74,6 +74,18 @@ describe.each([false, true])("a mistake, with fifo: %s,", (fifo) => {
       "write() failed: It writes to DynamoDB",
       { write: starting((paid) => add(paid).go(), []) },
     ],
+    "a caught go() without a client": [
+      "write() failed: It writes to DynamoDB",
+      {
+        write: starting(
+          (paid) =>
+            add(paid)
+              .go()
+              .catch(() => null),
+          [],
+        ),
+      },
+    ],
     "a delayed go() in notify": [
       "notify() failed: It writes to DynamoDB",
       { notify: starting((paid) => wait(20).then(() => go(paid)), null) },
@@ -134,6 +146,7 @@ describe("work that a definition starts", () => {
   test.each([
     ["a read with its own client", () => createEntity(world.direct).get({ id: "a" }).go()],
     ["a logger", () => wait(5)],
+    ["a failure that the app catches", () => Promise.reject(new Error("down")).catch(() => {})],
     ["a promise that never settles", () => new Promise(() => {})],
   ])("is not refused if it is %s", async (id, start) => {
     const write = starting(start, []);
@@ -160,6 +173,25 @@ describe("work that a definition starts", () => {
     await failure.promise;
     expect(await world.row(keyOf("refused").pk)).toBeUndefined();
   });
+
+  test("cannot write later from load if write is refused", async () => {
+    const failure = Promise.withResolvers();
+    const go = (paid: Payment) => add(paid, createEntity(world.direct)).go();
+    const load = (paid: Payment) =>
+      void setTimeout(() => go(paid).then(failure.reject, failure.resolve), 20);
+    expect(await deliver({ load, write() {} }, "loaded")).toEqual(["definition_failed"]);
+    await failure.promise;
+    expect(await world.row(keyOf("loaded").pk)).toBeUndefined();
+  });
+
+  test("is awaited for half a second only once, so that a slow logger does not delay each event", async () => {
+    const timers = vi.spyOn(globalThis, "setTimeout");
+    const consume = world.consumer([define({ write: starting(() => new Promise(() => {}), []) })]);
+    for (const id of ["slow-1", "slow-2", "slow-3"]) await consume([{ id, yen: 1 }]);
+    const waits = timers.mock.calls.filter(([, milliseconds]) => milliseconds === 500);
+    timers.mockRestore();
+    expect(waits).toHaveLength(1);
+  });
 });
 
 describe("a key that is built from recordedAt", () => {
@@ -185,6 +217,10 @@ describe("a key that is built from recordedAt", () => {
       write: (paid: Payment, { recordedAt }: Context) =>
         put(`number#${Date.parse(recordedAt)}`, paid, recordedAt),
     },
+    digits: {
+      write: (paid: Payment, { recordedAt }: Context) =>
+        put(`digits#${recordedAt.replace(/\D/g, "")}`, paid, recordedAt),
+    },
     loaded: {
       load: (_: Payment, { recordedAt }: Context) => recordedAt,
       write: (paid: Payment, { loaded }: Context) => put(`loaded#${loaded}`, paid, loaded),
@@ -209,6 +245,32 @@ describe("a key that is built from recordedAt", () => {
       expect(new Set(rows.map(({ id }) => id)).size).toBe(11);
       for (const { id, at } of rows)
         expect(await world.rows.inbox(`paid/${id}`)).toMatchObject({ recorded_at: at });
+    },
+  );
+
+  test.each(["aab", "aaB", "AAb", "aAb", "AaAbB", "AABBaab"])(
+    "never gives a later event of a FIFO group an earlier time: %s, with load in capitals",
+    async (letters) => {
+      const name = randomUUID();
+      const write = (paid: Payment, { recordedAt }: Context) =>
+        put(`${name}#${paid.yen}#${recordedAt}`, paid, recordedAt);
+      const deliver = world.consumer([
+        define({ write }),
+        define({ type: "loading", write, load: () => null }),
+      ]);
+      // The same letter wants the same row.
+      const events = [...letters].map((letter, index) => ({
+        type: /[A-Z]/.test(letter) ? "loading" : "order.paid",
+        data: { id: `${name}-${index}`, yen: letter.toLowerCase().charCodeAt(0) },
+      }));
+      for (let rest = events; rest.length > 0; world.time.now += 1_000) {
+        const outcomes = summarizeOutcomes(await deliver(rest, { groupId: "g" }));
+        expect(outcomes[0]).toBe("sent");
+        rest = rest.filter((_, index) => outcomes[index] !== "sent");
+      }
+      const rows = await world.rows.all("Rows");
+      const times = events.map(({ data }) => rows.find(({ id }) => id === data.id)?.at);
+      expect(times).toEqual(times.filter(Boolean).toSorted());
     },
   );
 
