@@ -50,7 +50,7 @@ const warn = createWarningLogger("webhook");
  * If the route has sent its events to Todoke without `webhook` before, `eventId` must still return the
  * old id, without `NAME/`. Otherwise a provider's retry is applied again. Put the old type in `aliases`.
  *
- * It runs on Node 20 or later. `next build` loads each route, so it needs the secret too.
+ * It runs on Node 20.12 or later. `next build` loads each route, so it needs the secret too.
  *
  * @param name part of each event's id, so do not change it later
  * @throws TypeError if the provider is unknown, or the secret or token that it needs is missing or invalid

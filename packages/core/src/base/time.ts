@@ -22,9 +22,16 @@ export type Sleep = (milliseconds: number) => Promise<void>;
 /** A number in [0, 1). */
 export type Random = () => number;
 
+/** Each event of a batch formats the same few times, and `toISOString` is slow. */
+const recentTimes = new Map<number, string>();
+
 /** ISO 8601 in UTC with milliseconds: sorts as text, which the indexes' sort keys rely on. */
-export const isoTime = (epochMilliseconds: number): string =>
-  new Date(epochMilliseconds).toISOString();
+export function isoTime(epochMilliseconds: number): string {
+  const text = recentTimes.get(epochMilliseconds) ?? new Date(epochMilliseconds).toISOString();
+  if (recentTimes.size >= 8) recentTimes.clear();
+  recentTimes.set(epochMilliseconds, text);
+  return text;
+}
 
 export const sleep: Sleep = (milliseconds) =>
   new Promise((resolve) => {

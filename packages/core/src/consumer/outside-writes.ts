@@ -136,12 +136,15 @@ export class OutsideWrites {
 }
 
 /** Waits for the work that `notify()` and `write()` have started, and refuses the events whose work writes. */
-export const checkStartedWork = (
+export async function checkStartedWork(
   received: readonly ReceivedEvent[],
-): Promise<readonly ReceivedEvent[]> =>
-  Promise.all(
-    received.map(async (event) => {
-      const refused = event.content.kind === "prepared" && (await event.content.startedWork);
-      return refused ? { ...event, content: refused } : event;
-    }),
-  );
+): Promise<readonly ReceivedEvent[]> {
+  const checked = [];
+  // The work of all events is running already, so the waits overlap.
+  for (const event of received) {
+    const work = event.content.kind === "prepared" && event.content.startedWork;
+    const refused = work && (await work);
+    checked.push(refused ? { ...event, content: refused } : event);
+  }
+  return checked;
+}

@@ -35,7 +35,11 @@ export function toItem(values: object, place: string, warn?: Warn, depth = 0): I
   return Object.fromEntries(
     Object.entries(values)
       .filter(([, value]) => value !== undefined)
-      .map(([name, value]) => [name, toValue(value, `${place}.${redactKey(name)}`, warn, depth)]),
+      .map(([name, value]) => {
+        // Most values are texts, which give no error and so need no place.
+        if (typeof value === "string") return [name, { S: value }];
+        return [name, toValue(value, `${place}.${redactKey(name)}`, warn, depth)];
+      }),
   );
 }
 

@@ -13,8 +13,11 @@ export function guardTimeKey(
   recordedAt: string,
 ): Guard | undefined {
   if (key === undefined || !(item.Put || item.Update)) return undefined;
+  const text = Object.values(key).join();
+  // Most keys have neither the year nor 13 digits in a row, and this test is the faster one.
+  if (!text.includes(recordedAt.slice(0, 4)) && !/\d{13}/.test(text)) return undefined;
   // An app can leave out the separators, and ElectroDB lowercases keys.
-  const digits = keepDigits(Object.values(key).join());
+  const digits = keepDigits(text);
   const hasTime =
     digits.includes(keepDigits(recordedAt)) || digits.includes(String(Date.parse(recordedAt)));
   if (!hasTime) return undefined;
