@@ -44,8 +44,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   },
   definition_failed: {
     title: "イベント定義のエラー",
-    means:
-      "イベント定義の関数で例外が起きたか、誤りが見つかりました。内容はエラーに表示されます。",
+    means: "イベント定義の関数で例外が起きたか、誤りが見つかりました。内容はエラーに表示されます。",
     action: "修正をデプロイしてから再処理してください。",
   },
   notification_refused: {
