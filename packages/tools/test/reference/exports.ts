@@ -126,7 +126,9 @@ function exportsOf({ program, checker }: Project, sections: readonly string[]): 
     for (const field of checker.getPropertiesOfType(type)) {
       const fieldPath = [...path, field.name];
       const isErrorName = field.name === "name" && checker.getPropertyOfType(type, "stack");
-      if (isErrorName || FOREIGN_FIELDS.includes(field.name)) continue;
+      // The compiler's name for a key such as `Symbol.iterator`.
+      const isSymbol = field.name.startsWith("__@");
+      if (isErrorName || isSymbol || FOREIGN_FIELDS.includes(field.name)) continue;
       // Two members of a union can each declare this field. It is listed once, with the fields of both types.
       const isListed = seen.has(fieldPath.join("."));
       if (!isNew(field.declarations[0], [String(type.id), ...fieldPath])) continue;
