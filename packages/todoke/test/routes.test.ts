@@ -54,12 +54,14 @@ import { createSubscriber } from "todoke/subscriber";
 export const handler = createSubscriber({ name: "${name}", inbox: Resource.AuditInbox.name, on: ${on} });`;
 
 const consumer = `import { createConsumer, defineEvent } from "todoke";
+import { webhook } from "todoke/send";
 import * as z from "zod";
 console.log("loading");
+export const route = webhook("stripe", { secret: "whsec_test", colour: "red" });
 const paid = defineEvent({
   type: "stripe.invoice.paid", schema: z.object({ id: z.string() }), eventId: ({ id }) => id, notify: () => ({}),
 });
-export const handler = createConsumer({ events: [paid], onerror: console.error });`;
+export const handler = createConsumer({ events: [paid] });`;
 
 beforeAll(async () => {
   await installInto(app);
@@ -144,7 +146,7 @@ describe("todoke start", () => {
 
   test("prints what the consumer says while it loads", () => {
     expect(local.output()).toMatch(/^\[consumer\] loading$/m);
-    expect(local.output()).toMatch(/^Warning: .*onerror \(did you mean onError\?\)/m);
+    expect(local.output()).toMatch(/^Warning: .*webhook\(\).*colour/m);
   });
 
   test("loads the routes in order after the banner, calls none, and names those that fail", async () => {
