@@ -26,8 +26,8 @@ const counts = (name) => ({ eventId }, { once }) => once([add(name + " " + event
 const fails = () => { throw new Error("The mail service answered 503"); };
 const ownClient = new DynamoDBClient();
 const writesLate = ({ id }) => {
-  const put = new PutItemCommand({ TableName: "Billing", Item: { pk: { S: id } } });
-  setImmediate(() => ownClient.send(put));
+  const put = { TableName: "Billing", Item: { pk: { S: id } } };
+  setImmediate(() => ownClient.send(new PutItemCommand(put)));
   return [];
 };
 `;
