@@ -5,6 +5,9 @@ import type { Guard } from "../definition/guard.ts";
 import type { Write } from "../definition/write.ts";
 import { toItem } from "../dynamodb/attribute-value.ts";
 
+/** The shortest form of the time. */
+const EPOCH_MILLISECONDS_DIGITS = 13;
+
 const keepDigits = (text: string) => text.replace(/\D/g, "");
 
 /** @returns the guard that the write's row does not exist, if its key holds the time */
@@ -13,11 +16,9 @@ export function guardTimeKey(
   recordedAt: string,
 ): Guard | undefined {
   if (key === undefined || !(item.Put || item.Update)) return undefined;
-  const text = Object.values(key).join();
-  // Most keys have neither the year nor 13 digits in a row, and this test is the faster one.
-  if (!text.includes(recordedAt.slice(0, 4)) && !/\d{13}/.test(text)) return undefined;
   // An app can leave out the separators, and ElectroDB lowercases keys.
-  const digits = keepDigits(text);
+  const digits = keepDigits(Object.values(key).join());
+  if (digits.length < EPOCH_MILLISECONDS_DIGITS) return undefined;
   const hasTime =
     digits.includes(keepDigits(recordedAt)) || digits.includes(String(Date.parse(recordedAt)));
   if (!hasTime) return undefined;

@@ -217,6 +217,10 @@ describe("a key that is built from recordedAt", () => {
       write: (paid: Payment, { recordedAt }: Context) =>
         put(`number#${Date.parse(recordedAt)}`, paid, recordedAt),
     },
+    seconds: {
+      write: (paid: Payment, { recordedAt }: Context) =>
+        put(`seconds#${(Date.parse(recordedAt) / 1_000).toFixed(3)}`, paid, recordedAt),
+    },
     digits: {
       write: (paid: Payment, { recordedAt }: Context) =>
         put(`digits#${recordedAt.replace(/\D/g, "")}`, paid, recordedAt),
