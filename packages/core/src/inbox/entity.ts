@@ -135,6 +135,8 @@ export const SubscriberItems = new Entity({
     event_id: { type: "string", required: true },
     /** Epoch milliseconds. It is 0 in a released claim. */
     claimed_until: { type: "number" },
+    /** It replaces `claimed_until` while the rows of `once` are, or may be, committed. */
+    held_until: { type: "number" },
     /** Epoch milliseconds. It makes the item a receipt. */
     done_at: { type: "number" },
     remembered: { type: "string" },

@@ -6,6 +6,9 @@
 import { type DynamoDBClient, paginateScan, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { ignoreFailedCondition } from "@todoke/core/dynamodb/conditions";
 
+/** A claim has its end in one of these. `once` moves it to the second. */
+const LEASE_COLUMNS = ["claimed_until", "held_until"];
+
 /**
  * Lets the claims of a subscriber expire that no running process owns.
  *
@@ -22,7 +25,7 @@ export async function releaseOrphanedClaims(
   const scan = {
     TableName,
     ConsistentRead: true,
-    FilterExpression: "claimed_until > :expired",
+    FilterExpression: LEASE_COLUMNS.map((column) => `${column} > :expired`).join(" OR "),
     ExpressionAttributeValues: expired,
   };
   const pages = await Array.fromAsync(paginateScan({ client: dynamodb }, scan));
@@ -30,13 +33,16 @@ export async function releaseOrphanedClaims(
   await runningHaveEnded();
   for (const { event_id, claim } of pages.flatMap(({ Items = [] }) => Items)) {
     if (event_id === undefined || claim === undefined) continue;
-    const release = new UpdateItemCommand({
-      TableName,
-      Key: { event_id },
-      UpdateExpression: "SET claimed_until = :expired",
-      ConditionExpression: "claim = :claim",
-      ExpressionAttributeValues: { ...expired, ":claim": claim },
-    });
-    await dynamodb.send(release).catch(ignoreFailedCondition);
+    // The process may have called `once` after the scan, so both columns are tried.
+    for (const column of LEASE_COLUMNS) {
+      const release = new UpdateItemCommand({
+        TableName,
+        Key: { event_id },
+        UpdateExpression: `SET ${column} = :expired`,
+        ConditionExpression: `claim = :claim AND ${column} > :expired`,
+        ExpressionAttributeValues: { ...expired, ":claim": claim },
+      });
+      await dynamodb.send(release).catch(ignoreFailedCondition);
+    }
   }
 }
