@@ -2,7 +2,7 @@
 import { type Dispatcher, findHandler, listHandledTypes } from "@todoke/core/subscriber/dispatch";
 import type { SubscriberName } from "@todoke/core/telemetry/subscriber-names";
 
-interface Created extends SubscriberName, Pick<Dispatcher, "on"> {}
+export interface Created extends SubscriberName, Pick<Dispatcher, "on"> {}
 
 const atStart: Created[] = [];
 let isAnyCreatedLater = false;

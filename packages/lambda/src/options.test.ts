@@ -90,9 +90,8 @@ test.each<[string, (exports: object) => object]>([
   );
 });
 
-test("a subscriber without a name or an inbox is still created", () => {
-  expect(warningsOf(() => createSubscriber(Object({ inbox: { name: "A" }, on: {} })))).toEqual([
-    expect.stringMatching(/^subscriber_without_name: .*\(at HERE\)$/),
-    expect.stringMatching(/^subscriber_without_inbox: .*\(at HERE\)$/),
-  ]);
+test("a subscriber with an inbox and no option name is not created", () => {
+  expect(() => createSubscriber(Object({ inbox: "Inbox", on: {} }))).toThrow(
+    /needs the option name.*name: "undefined"/,
+  );
 });

@@ -7,8 +7,6 @@ import { describeUnknownOptions, type KnownNames } from "@todoke/core/base/unkno
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { EventType, RegistryOptions } from "@todoke/core/definition/event";
 import type { OnError } from "@todoke/core/diagnostics/on-error";
-import { captureCallSite } from "@todoke/core/diagnostics/source-location";
-import type { Warning } from "@todoke/core/diagnostics/warnings";
 import type {
   HandlerContext,
   NotificationHandler,
@@ -45,7 +43,7 @@ export interface SubscriberOptions<
   Context = HandlerContext,
   Missing = never,
 > {
-  /** Part of the key of each receipt. If you change it, earlier events are no longer recognised. */
+  /** Part of the key of each receipt. If you change it, the subscriber handles nothing until it is back. */
   readonly name: string;
   /** The deployed name of the table for its receipts. The partition key is `event_id`. */
   readonly inbox: string;
@@ -103,35 +101,30 @@ export function checkConsumerOptions(call: string, options: unknown): void {
   }
 }
 
-/** A public function that takes options. */
-export interface Call {
-  /** As the app writes it. A minified function has another name. */
-  readonly name: string;
-  /** A warning gets the file and line from which the app has called this. */
-  readonly callee: (...args: never[]) => unknown;
+/** @throws TypeError if an option is unknown, or `on` is missing */
+export function checkSubscriberOptions(call: string, options: unknown): void {
+  assertSetupOptions(call, options, SUBSCRIBER);
+  const { on } = asObject(options);
+  if (on === undefined || on === null)
+    throw new TypeError(`${call}() needs the option on, a handler or handlers by event type`);
 }
 
+/** Without a name, receipts have been stored under "undefined". Another name would not find them. */
+export const NO_NAME =
+  'createSubscriber() needs the option name. If this subscriber has already run without one, keep its receipts with name: "undefined"';
+
 /**
- * A subscriber without `name` works. One without `inbox` works in `trySubscriber`, and its file may
- * also export the handler of another function. So these two are only warnings. A subscriber with
- * neither gets no warning here, because `subscribe` or `trySubscriber` may name it.
+ * Only an invocation may fail for this. A test with `trySubscriber` needs no name and no inbox, and
+ * neither does another function whose handler is in the same file.
  *
- * @throws TypeError if an option is unknown, or `on` is missing
+ * @param names those of the options, or those from `subscribe`
+ * @returns why the subscriber cannot store receipts, or undefined if it can
  */
-export function checkSubscriberOptions(
-  call: Call,
-  options: unknown,
-  { needsInbox }: { readonly needsInbox: boolean },
-): Warning[] {
-  assertSetupOptions(call.name, options, SUBSCRIBER);
-  const { name, inbox, on } = asObject(options);
-  if (on === undefined || on === null)
-    throw new TypeError(`${call.name}() needs the option on, a handler or handlers by event type`);
-  const warnings: Warning[] = [];
-  if (isUnnamed(options)) return warnings;
-  if (name === undefined)
-    warnings.push({ code: "subscriber_without_name", calledAt: captureCallSite(call.callee) });
-  if (needsInbox && (typeof inbox !== "string" || inbox === ""))
-    warnings.push({ code: "subscriber_without_inbox", calledAt: captureCallSite(call.callee) });
-  return warnings;
+export function describeMissingNames(names: unknown): string | undefined {
+  if (isUnnamed(names))
+    return "createSubscriber() needs the options name and inbox, because subscribe() has not created this function";
+  const { name, inbox } = asObject(names);
+  if (typeof inbox !== "string" || inbox === "")
+    return "The option inbox of createSubscriber() is not a table's name. Pass Resource.YourInbox.name";
+  return name === undefined ? NO_NAME : undefined;
 }

@@ -18,8 +18,8 @@ describe.each([
     expect(() => JSON.stringify(answer)).toThrow(`export const handler = ${call}(…)`);
     expect(write.mock.calls.map(([line]) => JSON.parse(String(line)))).toMatchObject([
       {
-        warning_code: "handler_returned",
-        warning: expect.stringMatching(/returned-handler.test.ts:\d+\)$/),
+        level: "ERROR",
+        error: expect.stringMatching(/returned-handler.test.ts:\d+\)$/),
       },
     ]);
   });

@@ -1,6 +1,14 @@
-import { captureCallSite } from "@todoke/core/diagnostics/source-location";
-import { formatWarning, type Warning, type Warnings } from "@todoke/core/diagnostics/warnings";
-import type { Call } from "./options.ts";
+import { withLocation } from "@todoke/core/base/error-facts";
+import { captureCallSite, sourceLocation } from "@todoke/core/diagnostics/source-location";
+import { log } from "./log.ts";
+
+/** A public function that creates a handler. */
+interface Call {
+  /** As the app writes it. A minified function has another name. */
+  readonly name: string;
+  /** The error gets the file and line from which the app has called this. */
+  readonly callee: (...args: never[]) => unknown;
+}
 
 /**
  * Makes the invocation fail if an app has written `export const handler = async () =>
@@ -15,18 +23,18 @@ import type { Call } from "./options.ts";
 export function failIfReturned<Handler extends object>(
   handler: Handler,
   { name, callee }: Call,
-  warn: Warnings,
+  service: string,
 ): Handler {
-  const warning: Warning = {
-    code: "handler_returned",
-    call: name,
-    calledAt: captureCallSite(callee),
-  };
+  const calledAt = captureCallSite(callee);
   // The key is "" only for the whole value. An app may log an object that holds its handler.
   const toJSON = (key: unknown) => {
     if (key !== "" || !process.env.AWS_LAMBDA_FUNCTION_NAME) return handler;
-    warn(warning);
-    throw new TypeError(formatWarning(warning));
+    const error = withLocation(
+      `The function returns the result of ${name}() and does not call it, so no message is handled. Write export const handler = ${name}(…)`,
+      sourceLocation(calledAt),
+    );
+    log(service, "ERROR", "wrong setup", { error });
+    throw new TypeError(error);
   };
   return Object.defineProperty(handler, "toJSON", {
     value: toJSON,

@@ -1,4 +1,5 @@
 // A running app changes. The functions are real processes, with the permissions of a deploy.
+import { block } from "@todoke/testing/manual";
 import { expect, test } from "vitest";
 import { start } from "./changing-system.ts";
 
@@ -175,22 +176,46 @@ test("each mistake that loses or doubles work is a problem of its own", async ()
       .sort();
   const first = ["- late_write paid", "- late_write refunded", "Mail follow_up_id_changed invited"];
   await expect.poll(found, PATIENCE).toEqual(first);
-
-  // The name that it has had from `subscribe` is no change.
-  await app.deploy({ Mail: 'name: "Mail", inbox: "MailInbox", on: counts("same")' });
-  await app.send("granted", "A");
-  await expect.poll(app.rows, PATIENCE).toHaveProperty(["same A"]);
-  expect(await found()).toEqual(first);
-  await app.deploy({ Mail: 'name: "mailer", inbox: "MailInbox", on: counts("other")' });
-  await app.send("granted", "B");
-  await expect.poll(found, PATIENCE).toEqual([...first, "Mail subscriber_renamed"]);
-  // Following the advice does not reverse it.
-  await app.sweep(1, 60);
-  await app.deploy({ Mail: 'on: counts("back")' });
-  await app.send("granted", "C");
-  await expect.poll(app.rows, PATIENCE).toHaveProperty(["back C"]);
-  expect(JSON.stringify(await app.causes("lost_work"))).toContain("from Mail to mailer");
 });
+
+test("a renamed subscriber handles nothing until its name is back, or the old name is shown", async () => {
+  const named = (name: string) => `name: "${name}", inbox: "MailInbox", on: counts("${name}")`;
+  const app = await start({ events: 'event("paid")', Mail: 'on: counts("Mail")' });
+  await app.send("paid", "A");
+  await expect.poll(app.rows, PATIENCE).toEqual({ "Mail A": 1 });
+  // The name that it has had from `subscribe` is no change.
+  await app.deploy({ Mail: named("Mail") });
+  await app.send("paid", "B");
+  await expect.poll(app.rows, PATIENCE).toEqual({ "Mail A": 1, "Mail B": 1 });
+
+  const refusal = (name: string) => ({ error: expect.stringContaining(`from Mail to ${name},`) });
+  await app.deploy({ Mail: named("mailer") });
+  const copy = { action: "event.republish", events: { event_ids: ["A"] }, force: true };
+  expect(await app.ask("/jobs", { ...copy, reason: "A copy" })).toHaveProperty("id");
+  await app.send("paid", "C");
+  await expect.poll(app.retrying, PATIENCE).toMatchObject([refusal("mailer"), refusal("mailer")]);
+  await expect
+    .poll(() => app.causes("subscriber_failing"), PATIENCE)
+    .toMatchObject([{ subscriber: "Mail", ...refusal("mailer") }]);
+  // A third name is no way back.
+  await app.deploy({ Mail: named("post") });
+  await expect.poll(app.retrying, PATIENCE).toMatchObject([refusal("post"), refusal("post")]);
+  await app.deploy({ Mail: named("Mail") });
+  await expect.poll(app.retrying, PATIENCE).toEqual([]);
+  const rows = { "Mail A": 1, "Mail B": 1, "Mail C": 1 };
+  expect(await app.rows()).toEqual(rows);
+
+  // The manual's steps. Their statement runs here inside the options.
+  const oldName = block("procedures.md", "createSubscriber({ name:")
+    .replace('"points"', '"Mail"')
+    .replace("Resource.PointsInbox.name", '"MailInbox"');
+  await app.deploy({ Mail: `${named("mailer")}, ...(() => { ${oldName} })()` });
+  await app.send("paid", "D");
+  await expect.poll(app.rows, PATIENCE).toEqual({ ...rows, "mailer D": 1 });
+  await app.deploy({ Mail: named("mailer") });
+  await app.send("paid", "E");
+  await expect.poll(app.rows, PATIENCE).toEqual({ ...rows, "mailer D": 1, "mailer E": 1 });
+}, 300_000);
 
 test("a type that a subscriber wants under another name is an alert, until it is fixed", async () => {
   const app = await start(

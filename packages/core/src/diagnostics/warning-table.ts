@@ -17,9 +17,6 @@ const definitions = {
   /** It does not throw, because a provider may not retry a request that has failed. */
   unknown_options: ({ names }: Parts<"names">) =>
     `webhook() has options that Todoke does not use: ${names}. Check their spelling`,
-  /** For `async () => createConsumer(…)`. The invocation fails, so no message is deleted. */
-  handler_returned: ({ call }: Parts<"call">) =>
-    `The function returns the result of ${call}() and does not call it, so no message is handled. Write export const handler = ${call}(…)`,
   /** Only for a registered type. See [batches](messages.md#types-batches-and-unwanted-events). */
   empty_split: () =>
     "split() returned an empty array for a message of this type, so it is deleted. Return undefined for messages that are not batches",
@@ -50,21 +47,9 @@ const definitions = {
 };
 
 const subscribers = {
-  /** Another name would not find the receipts that it has written so far. */
-  subscriber_without_name: () =>
-    'The subscriber has no name, so its receipts are stored under "undefined". Set name. To keep existing receipts, use that text',
-  /** For example `Resource.Inbox` without `.name`. */
-  subscriber_without_inbox: () =>
-    "The option inbox is not a table's name, so each notification fails. Pass Resource.YourInbox.name",
   /** Logged when the function starts. See [Add a type](changing-events.md#add-a-type). */
   handler_not_in_types: () =>
     "This type has a handler, but it is not in the subscriber's types, so SNS does not deliver it. Add it to types in subscribe()",
-  /** See [`createSubscriber`](configuration.md#createsubscriber). */
-  subscriber_renamed: ({ before, after }: Parts<"before" | "after">) =>
-    `The subscriber's name has changed from ${before} to ${after}, so it handles a copy of an earlier event again. Its receipts are under the old name. Change the name back`,
-  /** With an undelivered queue, it is moved there. See [Remove a handler](changing-events.md#remove-a-handler). */
-  handler_removed: () =>
-    "A notification was retrying, and is skipped because its handler is gone. If the handler has moved without guards, send the event to its new subscriber. Otherwise add the handler again, and send it the event",
   /** It compares with the first 20 events that were sent. See [chains](subscribers.md#send-a-follow-up-event). */
   follow_up_id_changed: ({ type }: Parts<"type">) =>
     `A retry has sent ${type} with another id than before, so the consumer applies both. Build the id only from the notification and the result of remember()`,
@@ -196,8 +181,6 @@ export const WARNING_TEXTS = {
  */
 const LOST_WORK_CODES = [
   "late_write",
-  "subscriber_renamed",
-  "handler_removed",
   "follow_up_id_changed",
   "failed_after_once",
   "once_repeated",

@@ -3,7 +3,7 @@
 // interrupts it too.
 //
 // For each batch, the handler:
-// 1. stores the subscriber's name, and warns if a deploy has changed it,
+// 1. stores the subscriber's name, and retries the whole batch if a deploy has changed it,
 // 2. dispatches each notification, in order within a FIFO group,
 // 3. sets the pauses of the retries, writes their rows, and reports errors and progress.
 import pMap from "p-map";
@@ -20,7 +20,7 @@ import { type EndOfBatch, type RetryingEvent, retryLater } from "../retrying/ret
 import { createRetryRows, isWantedBy, toRetryRow } from "../retrying/rows.ts";
 import { createLostWorkReporter, type SentTimes } from "../telemetry/lost-work.ts";
 import { createProgressReporter } from "../telemetry/progress.ts";
-import { createNameReporter, type SubscriberName } from "../telemetry/subscriber-names.ts";
+import { createNameCheck, type SubscriberName } from "../telemetry/subscriber-names.ts";
 import { toDeliverySettings } from "./delivery.ts";
 import {
   type Dispatcher,
@@ -66,6 +66,14 @@ const CRASHED = {
   error: "The function crashed or timed out during the last attempt. Read its last log lines",
 } as const;
 
+/** Under the new name, the subscriber would find no receipt, and handle each copy again. */
+const toRenamedOutcome = (before: string, after: string): Handled["outcome"] => ({
+  kind: "given-back",
+  why: "handler_failed",
+  error: `The subscriber's name has changed from ${before} to ${after}, so it would handle earlier events again. Its notifications wait until you change the name back. If you want the new name, see "Rename a subscriber" in docs/procedures.md`,
+  facts: { mistake: true },
+});
+
 /**
  * Call this once in a process, because the reporters remember when they last wrote.
  *
@@ -76,7 +84,7 @@ export function createBatchHandler(options: BatchContext) {
   const ops = opsTable === undefined ? undefined : { ...options, tables: { Ops: opsTable } };
   const subscriberName = { name: options.name, inbox: options.tableName };
   const reportProgress = ops && createProgressReporter(ops);
-  const reportName = ops && createNameReporter(subscriberName, ops);
+  const checkName = ops && createNameCheck(subscriberName, ops);
   const retryRows = ops && createRetryRows(ops);
   const lostWork = ops && createLostWorkReporter(ops, options.functionName ?? options.name);
   const context = { ...options, ...(lostWork && { warn: lostWork.beside(options.warn) }) };
@@ -99,13 +107,15 @@ export function createBatchHandler(options: BatchContext) {
     const deliveries = records.map((record) => toDelivery(record, context));
     lostWork?.beginBatch(collectSentTimes(deliveries));
     const progressRow = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
-    const renameWarning =
-      progressRow && (await reportName?.(progressRow, context.created?.(), timeLeft));
-    if (renameWarning) {
-      warn?.(renameWarning, { eventId: deliveries[0]?.notification?.eventId });
-      // Save the warning now: no other process will notice the new name, and a handler may crash
-      // this process.
-      await lostWork?.save(timeLeft);
+    const nameCheck =
+      progressRow && (await checkName?.(progressRow, context.created?.(), timeLeft));
+    if (nameCheck?.kind === "renamed") {
+      const outcome = toRenamedOutcome(nameCheck.before, options.name);
+      const refused = deliveries.map((delivery) => ({ ...delivery, outcome }));
+      for (const delivery of refused) context.log(delivery);
+      const end = createEndOfBatch(refused, receivedAt);
+      await retryLater(end, timeLeft, retryContext);
+      return end;
     }
 
     async function deliver(delivery: Delivery): Promise<Handled["outcome"]> {
@@ -168,7 +178,8 @@ export function createBatchHandler(options: BatchContext) {
       givenUp: handled.filter(({ outcome }) => outcome.kind === "given-up").length,
       retrySeconds: visibilitySeconds,
       handlers: listHandledTypes(context.on) ?? null,
-      name: subscriberName,
+      // A name that has not been checked may be a new one, and storing it would hide that.
+      ...(nameCheck?.kind === "stored" && { name: subscriberName }),
     };
     await Promise.all([
       retryLater(end, timeLeft, retryContext),

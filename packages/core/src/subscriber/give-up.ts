@@ -15,8 +15,6 @@ export type GiveUpReason = Extract<UndeliveredReason, "subscriber_gave_up" | "ha
 
 export interface NotMoved {
   readonly cause: string;
-  /** The queue has no dead-letter queue, so no retry can succeed. */
-  readonly hasNoQueue?: true;
 }
 
 /**
@@ -46,8 +44,7 @@ export async function moveToUndelivered(
     });
     const policy = parseJson(Attributes?.RedrivePolicy ?? "");
     const target = isJsonObject(policy) ? policy.deadLetterTargetArn : undefined;
-    if (typeof target !== "string")
-      return { cause: "Its queue has no dead-letter queue", hasNoQueue: true };
+    if (typeof target !== "string") return { cause: "Its queue has no dead-letter queue" };
 
     const label = {
       source_message_id: record.messageId,

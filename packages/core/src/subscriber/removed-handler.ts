@@ -13,7 +13,6 @@ import {
   type ReceivedNotification,
   type Subscriber,
   type SubscriberOutcome,
-  warnerOf,
 } from "./subscriber.ts";
 
 const REMOVED =
@@ -45,11 +44,8 @@ export async function keepIfWanted(
   // The claim stays without a receipt, so that a resend finds it again.
   await claim.release().catch(() => undefined);
   if (error === undefined) return { kind: "given-up", error: REMOVED };
-  if (!notMoved?.hasNoQueue)
-    return { kind: "given-back", why: "unavailable", error: `${error}. ${REMOVED}` };
-  // The subscriber's queue has no dead-letter queue, so no retry could move the message.
-  warnerOf(notification, subscriber)({ code: "handler_removed" });
-  return undefined;
+  // A queue without a dead-letter queue keeps the message until the handler is back.
+  return { kind: "given-back", why: "unavailable", error: `${error}. ${REMOVED}` };
 }
 
 /**

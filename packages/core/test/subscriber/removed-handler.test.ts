@@ -12,12 +12,10 @@ import { beforeEach, describe, expect, test, vi } from "vitest";
 
 const world = useWorld(() => startWorld({ tables: { Inbox: subscriberInbox } }));
 const moveToUndelivered = vi.fn<Carrier["moveToUndelivered"]>();
-const warn = vi.fn();
 let eventId = "";
 beforeEach(({ task }) => {
   eventId = task.id;
   moveToUndelivered.mockReset();
-  warn.mockReset();
 });
 
 const failing = { left: () => Promise.reject(new Error("503")) };
@@ -29,7 +27,7 @@ async function deliver(on: object, isRepeated: boolean, more = {}) {
     { eventId, eventType: "left", subject: undefined, body: {} },
     { messageId: "m", isRepeated, moveToUndelivered },
     { timeLeft: () => 10_000 },
-    { ...inbox, name: "mail", recorder, warn, on, log() {} },
+    { ...inbox, name: "mail", recorder, on, log() {} },
   );
   return kind;
 }
@@ -64,11 +62,11 @@ test("it is retried while the inbox or the undelivered queue fails", async () =>
   expect([await deliver({}, true), await deliver({}, true)]).toEqual(["given-back", "given-up"]);
 });
 
-test("without an undelivered queue it is skipped, with a warning", async () => {
+test("without an undelivered queue it is retried, until the handler is back", async () => {
   await deliver(failing, false);
-  moveToUndelivered.mockResolvedValue({ cause: "None", hasNoQueue: true });
-  expect(await deliver({}, true)).toBe("no-handler");
-  expect(warn.mock.calls).toEqual([[{ code: "handler_removed" }, { type: "left", eventId }]]);
+  moveToUndelivered.mockResolvedValue({ cause: "Its queue has no dead-letter queue" });
+  expect([await deliver({}, true), await deliver({}, true)]).toEqual(["given-back", "given-back"]);
+  expect(await deliver({ left: async () => {} }, true)).toBe("done");
 });
 
 test("the claim of another subscriber of the function with the same receipts does not count", async () => {

@@ -1,11 +1,11 @@
-import { createWarnings, type Warning, type Warnings } from "@todoke/core/diagnostics/warnings";
+import { createWarnings, type Warnings } from "@todoke/core/diagnostics/warnings";
 
 /**
  * Prints each warning of one call of `todoke/test`, and collects its text.
  *
  * @param first the warnings about the call's own arguments, which are printed at once
  */
-export function collectWarnings(first: readonly Warning[] = []): {
+export function collectWarnings(): {
   readonly warn: Warnings;
   readonly warnings: readonly string[];
 } {
@@ -14,6 +14,5 @@ export function collectWarnings(first: readonly Warning[] = []): {
     warnings.push(text);
     process.stderr.write(`Todoke warning: ${text} [${code}]\n`);
   });
-  for (const warning of first) warn(warning);
   return { warn, warnings };
 }

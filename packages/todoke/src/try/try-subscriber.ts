@@ -116,15 +116,9 @@ export async function trySubscriber<
   if (subscriberOptions === undefined) {
     throw new TypeError("Pass the result of createSubscriber without a wrapper, or its options.");
   }
-  // A handler from `createSubscriber` that has no name and no inbox warns when the process exits. A
-  // test needs neither, so this cancels the warning.
-  optionsOfHandlers.get(subscriber)?.onTried?.();
-  const call = { name: "trySubscriber", callee: trySubscriber };
-  assertSetupOptions(call.name, options, OPTIONS);
-  const { warn, warnings } = collectWarnings(
-    optionsOfHandlers.get(subscriber)?.warnings ??
-      checkSubscriberOptions(call, subscriberOptions, { needsInbox: false }),
-  );
+  assertSetupOptions("trySubscriber", options, OPTIONS);
+  checkSubscriberOptions("trySubscriber", subscriberOptions);
+  const { warn, warnings } = collectWarnings();
   const handler = findHandler(subscriberOptions.on, notification.eventType);
   if (handler === undefined) {
     throw new TypeError(`The subscriber has no handler for "${notification.eventType}" in on.`);

@@ -11,14 +11,14 @@ const STORED_EFFECTS = {
   unstable_id: "doubled",
   write_returned_nothing: "lost",
   write_misspelled: "lost",
+  subscriber_renamed: "doubled",
+  handler_removed: "lost",
 } as const;
 
 const EFFECTS: Readonly<Record<string, Effect>> = {
   ...STORED_EFFECTS,
   late_write: "doubled",
-  subscriber_renamed: "doubled",
   follow_up_id_changed: "doubled",
-  handler_removed: "lost",
   failed_after_once: "lost",
   once_repeated: "lost",
   once_after_return: "lost",

@@ -5,13 +5,14 @@ export const actions = { "lost_work.mark_fixed": "処理の欠落を対応済み
 
 type Parts = Readonly<Partial<Record<string, string>>>;
 
+/** It also has codes that no function gives, because a stored row can have them. */
 const buildWarningTexts = ({
   step = "…",
   before = "…",
   after = "…",
   type = "…",
   name = "…",
-}: Parts): Record<LostWorkCode, string> => ({
+}: Parts): Record<LostWorkCode, string> & Record<string, string> => ({
   late_write: `${step} が DynamoDB への書き込みを await せずに開始しました。トランザクションの外なので、再配信のたびに繰り返されます。書き込みは write() から返してください。`,
   subscriber_renamed: `サブスクライバーの名前が ${before} から ${after} に変わったため、処理済みのイベントが再び届くと二重に処理されます。名前を元に戻してください。`,
   handler_removed: "再試行中の通知が、ハンドラーの削除によりスキップされました。",
