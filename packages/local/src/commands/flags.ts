@@ -27,7 +27,7 @@ Without --once:
   --auth token            require a token, and print one for each role (default none)
 
 Always:
-  --crash P               kill the consumer in each batch with probability P, 0 to 1 (default 0)
+  --crash P               kill a consumer or subscriber in a batch with probability P (default 0)
   --skip-subscribers A,B  do not run these subscribers
   --no-subscribers        run no subscriber
   --stage NAME            the stage that sst.config.ts and the functions see (default local)

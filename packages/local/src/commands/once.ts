@@ -55,8 +55,9 @@ export class Stuck extends Error {
  * Sends every message and its copies to the component, waits until all are processed, and counts the
  * results. The faults and the counts include the other components that run.
  *
- * Crashes are injected until the event queues are empty for the first time. Dead letters with the
- * reason `ended_process` are then redriven, as an operator would do.
+ * Consumers are killed until the event queues are empty for the first time. Dead letters with the
+ * reason `ended_process` are then redriven, as an operator would do. Subscribers are killed until the
+ * end, but only in the first attempts of a notification.
  *
  * @throws Stuck
  */
@@ -407,11 +408,13 @@ function createStallTimer() {
 }
 
 /**
- * Kills the consumer before or after one of its three calls: record, publish and mark.
+ * Kills the consumer before or after one of its three calls: record, publish and mark. It also
+ * kills the subscribers.
  *
  * @param share the share of batches that crash, from 0 to 1
  */
-function addCrashes({ faults, kill }: System, share: number): void {
+function addCrashes({ faults, subscriberFaults, kill }: System, share: number): void {
+  subscriberFaults.set({ crashShare: share });
   for (const operation of ["TransactWriteItems", "PublishBatch", "BatchExecuteStatement"]) {
     for (const kind of ["refuse", "drop-response"] as const) {
       faults.add({

@@ -14,7 +14,7 @@ export interface Summary extends Account {
   readonly timersWaiting: number;
   /** When the first of them is due, in ISO 8601. */
   readonly nextTimerAt?: string;
-  /** Consumer processes killed. */
+  /** Processes of consumers and subscribers that were killed. */
   readonly crashes: number;
   /** The consumer's calls by operation, without receiving and deleting, which Lambda does. */
   readonly awsCalls: Readonly<Record<string, number>>;

@@ -28,6 +28,8 @@ export interface BatchUnderWay {
 
 /** For injecting crashes. */
 export interface BatchHooks {
+  /** Just before the function is invoked. */
+  readonly onInvoke?: (batch: BatchUnderWay) => void;
   /**
    * When the invocation has ended, with any outcome, and before anything is deleted. `"discard"`
    * drops the answer: the handler has done its work, but no message is deleted.
@@ -263,6 +265,7 @@ export async function runBatch(
 /** @returns `left`: the messages that did not succeed */
 async function invokeAndDelete(batch: BatchUnderWay, options: BatchHooks & Settings) {
   const { records, worker, traceHeader } = batch;
+  options.onInvoke?.(batch);
   const outcome = await worker.invoke({ Records: records }, traceHeader);
   const isDiscarded = (await options.onAnswer?.({ ...batch, outcome })) === "discard";
   const ids = records.map(({ messageId }) => messageId);

@@ -102,6 +102,7 @@ class StartInterrupted extends Error {}
 
 /** One execution environment, as one child process. */
 export interface Worker {
+  readonly name: string;
   readonly pid: number | undefined;
   /** Whether the process has ended or is ending. A worker is never restarted. */
   readonly hasEnded: boolean;
@@ -201,6 +202,7 @@ export function createWorker(options: WorkerOptions): Worker {
   };
 
   return {
+    name,
     get pid() {
       return child?.pid;
     },

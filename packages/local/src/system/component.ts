@@ -29,6 +29,7 @@ import type { FunctionLog } from "../lambda/function-log.ts";
 import {
   type buildFunctionNames,
   type Functions,
+  toDeclaredName,
   toSubscriberFunctionName,
 } from "../lambda/functions.ts";
 import { createPool, describeError, type Pool } from "../lambda/lambda.ts";
@@ -45,6 +46,7 @@ import { watchHandlers } from "./handlers.ts";
 import { restartMissedChecks } from "./missed-checks.ts";
 import type { Notifications } from "./notifications.ts";
 import { watchStoppedChains } from "./stopped-chains.ts";
+import { createSubscriberFaults } from "./subscriber-faults.ts";
 
 export interface ComponentSettings extends Pauses {
   /** The most batches that a function processes at once, each in its own process. */
@@ -147,11 +149,13 @@ export async function prepareComponent(parts: ComponentParts, shared: Shared) {
     rememberLink,
     onBundled: handlers.onDeploy,
     async start(functions: Functions) {
-      const started = await startFunctions(parts, shared, { functions, lambdaApi, deployed });
+      const watched = watchComponent(parts, shared, functions);
+      const lambda = { functions, lambdaApi, deployed, kill: watched.kill };
+      const started = await startFunctions(parts, shared, lambda);
       consumerSource.resolve(started.consumer);
       return {
         ...parts,
-        ...watchComponent(parts, shared, functions),
+        ...watched,
         ...started,
         lambdaApi,
         rememberLink,
@@ -165,12 +169,13 @@ interface Lambda {
   readonly lambdaApi: LambdaApi;
   /** Gets each function that is started. */
   readonly deployed: LocalFunction[];
+  kill(caller: string): void;
 }
 
 async function startFunctions(
   { component, aws, names, functionNames }: ComponentParts,
   { settings, clock, log, cloudWatchUrl, businessTables, own }: Shared,
-  { functions, lambdaApi, deployed }: Lambda,
+  { functions, lambdaApi, deployed, kill }: Lambda,
 ) {
   const { clients, messaging } = aws;
   const { onProblem } = settings;
@@ -185,6 +190,12 @@ async function startFunctions(
   const readers: QueueReader[] = [];
   const pools = new Map<string, Pool>();
   const stoppedChains = watchStoppedChains(onProblem);
+  const subscriberFaults = createSubscriberFaults({
+    random: () => Math.random(),
+    kill,
+    sweep: (): Promise<unknown> => sweeper.run(),
+  });
+  aws.gateway.onCall(subscriberFaults.listener);
   const subscribeToQueue = async (
     name: string,
     queue: Queue,
@@ -223,7 +234,19 @@ async function startFunctions(
           settings.quickRetries &&
           messaging.findHidden(queue, receiptHandle)?.changedSeconds() !== undefined,
         beforeRedelivery,
-        onAnswer({ outcome }) {
+        onInvoke({ records, worker }) {
+          if (isConsumer) return;
+          subscriberFaults.onInvoke({
+            subscriber: toDeclaredName(name),
+            caller: worker.name,
+            records,
+            maxAttempts: retries.maxAttempts,
+            countReceives: ({ receiptHandle }, receives) =>
+              messaging.findHidden(queue, receiptHandle)?.countReceives(receives),
+          });
+        },
+        onAnswer({ outcome, worker }) {
+          subscriberFaults.onAnswer(worker.name);
           if (outcome.kind === "threw") log.writeFailure(describeError(outcome.error), name);
           return undefined;
         },
@@ -295,6 +318,8 @@ async function startFunctions(
       onProblem,
     }),
   );
+  // Registered after the sweeper, so that it stops first.
+  own(subscriberFaults);
   deployed.push({ name: "sweeper", timeoutSeconds, pool: sweeper.pool });
   // The sweeper turns the messages of these two queues into rows. Until then the dashboard would
   // not show them.
@@ -305,6 +330,7 @@ async function startFunctions(
     consumer,
     /** By name. */
     subscribers,
+    subscriberFaults,
     sweeper,
     /** The errors of a subscriber's latest starts, if it has not started since. */
     failedStartsOf: (subscriber: string): readonly unknown[] =>
@@ -358,6 +384,7 @@ function watchComponent(
     /** Sends SIGKILL to the process that has this caller name at the gateway. */
     kill(caller: string) {
       killed += 1;
+      log.write(`${caller} was killed on purpose, by --crash or the Sandbox`);
       functions.kill(caller);
     },
     countKilled: () => killed,

@@ -24,6 +24,7 @@ const healthy: Omit<SandboxSettings, "demo_events"> = {
   slow_publish_ms: 0,
   crash_share: 0,
   conflict_share: 0,
+  failing_subscriber: "",
 };
 
 /**
@@ -31,7 +32,7 @@ const healthy: Omit<SandboxSettings, "demo_events"> = {
  * reset reach all.
  *
  * @param demo the producer of demo events, if the app has any
- * @param crashShare the share of the consumer's transactions after which its process is killed
+ * @param crashShare the share of batches in which the consumer or a subscriber is killed
  */
 export function createSandbox(
   system: System,
@@ -41,7 +42,19 @@ export function createSandbox(
 ): Sandbox {
   const { clock, faults } = system;
   let settings = { ...healthy, crash_share: crashShare };
-  for (const rule of buildFaultRules(settings, system)) faults.add(rule);
+  /** By the name that the dashboard shows. */
+  const subscribers = new Map(
+    Object.entries(system.component.subscribers).map(([name, { shownAs = name }]) => [
+      shownAs,
+      name,
+    ]),
+  );
+  function addFaults(): void {
+    for (const rule of buildFaultRules(settings, system)) faults.add(rule);
+    const failing = subscribers.get(settings.failing_subscriber);
+    system.subscriberFaults.set({ crashShare: settings.crash_share, failing });
+  }
+  addFaults();
   const requireDemo = () => {
     if (demo) return demo;
     const detail = "This app has no demo events. Send your own with POST /sandbox/messages.";
@@ -58,6 +71,7 @@ export function createSandbox(
   const clockAheadSeconds = () => Math.round(clock.aheadMilliseconds / 1_000);
   const read = () => ({
     ...settings,
+    subscribers: [...subscribers.keys()],
     has_demo: demo !== undefined,
     refuse_republishes: demo === undefined || system.component.fifo === true,
     demo_events: demo?.on ?? false,
@@ -67,12 +81,16 @@ export function createSandbox(
   return {
     read,
     async change({ demo_events, ...change }) {
+      if (change.failing_subscriber && !subscribers.has(change.failing_subscriber)) {
+        const issues = [{ path: "failing_subscriber", message: "No such subscriber is running" }];
+        throw new ApiProblem("invalid_request", { issues });
+      }
       if (demo && demo_events !== undefined) demo.on = demo_events;
       // Settings that are left out keep their value.
       const changedEntries = Object.entries(change).filter(([, value]) => value !== undefined);
       settings = { ...settings, ...Object.fromEntries(changedEntries) };
       faults.clear();
-      for (const rule of buildFaultRules(settings, system)) faults.add(rule);
+      addFaults();
       return read();
     },
     send: (body) => requireDemo().send(body),

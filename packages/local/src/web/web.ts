@@ -41,8 +41,8 @@ export interface WebOptions {
   /** Another dashboard of this system, whose tokens this one accepts. */
   readonly tokensOf?: { readonly made: readonly Token[] } | undefined;
   /**
-   * The initial share of the consumer's batches in which the sandbox kills the consumer, from 0 to
-   * 1. @default 0
+   * The initial share of batches in which the sandbox kills the consumer or a subscriber, from 0
+   * to 1. @default 0
    */
   readonly crashShare?: number;
   /** The first of these that is free; 0 is any. */

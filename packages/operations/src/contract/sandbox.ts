@@ -13,18 +13,26 @@ export const SandboxSettings = z
       .number()
       .min(0)
       .max(1)
-      .describe("Share of batches whose consumer is killed after recording."),
+      .describe(
+        "Share of batches whose process is killed: the consumer after recording, a subscriber at any step.",
+      ),
     conflict_share: z
       .number()
       .min(0)
       .max(1)
       .describe("Share of the consumer's transactions that get a conflict."),
+    failing_subscriber: z
+      .string()
+      .describe(
+        "One of `subscribers`, or empty. Its notifications fail, and are undelivered within a minute.",
+      ),
     demo_events: z.boolean().describe("Demo events are sent continuously."),
   })
   .openapi("SandboxSettings");
 export type SandboxSettings = z.infer<typeof SandboxSettings>;
 
 export const Sandbox = SandboxSettings.extend({
+  subscribers: z.array(z.string()).describe("The subscribers that are running."),
   has_demo: z.boolean().describe("The app can generate demo events."),
   refuse_republishes: z
     .boolean()

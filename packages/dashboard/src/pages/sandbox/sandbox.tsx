@@ -7,7 +7,7 @@ import { Button } from "../../components/button.tsx";
 import { Empty, Loaded, ProblemNote } from "../../components/loaded.tsx";
 import { Panel } from "../../components/panel.tsx";
 import { Dialog } from "../../forms/dialog.tsx";
-import { Checkbox, Slider, TextArea, TextField } from "../../forms/fields.tsx";
+import { Checkbox, Select, Slider, TextArea, TextField } from "../../forms/fields.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { StateCounts } from "../../rows/state-counts.tsx";
 import { pollSummary } from "../../rows/summary.ts";
@@ -230,6 +230,7 @@ const NO_FAULTS = {
   slow_publish_ms: 0,
   crash_share: 0,
   conflict_share: 0,
+  failing_subscriber: "",
 } as const satisfies SandboxChange;
 
 /** A fault applies at once and lasts until it is cleared. */
@@ -264,6 +265,18 @@ function FaultsPanel(props: PanelProps): JSX.Element {
       >
         {words().dynamodb_refuses}
       </Checkbox>
+      <Show when={props.sandbox.subscribers[0]}>
+        <Select
+          label={words().failing_subscriber}
+          hint={words().failing_subscriberHint}
+          value={props.sandbox.failing_subscriber}
+          options={["", ...props.sandbox.subscribers].map((value) => ({
+            value,
+            label: value || t().common.off,
+          }))}
+          onChange={(failing_subscriber) => changeSandbox({ failing_subscriber })}
+        />
+      </Show>
       <Slider
         label={words().crash_share}
         hint={words().crash_shareHint(number(props.sandbox.processes_killed))}

@@ -69,9 +69,12 @@ export const words = {
       sns_refusesHint: "Recorded events stay pending until you clear this fault.",
       dynamodb_refuses: "DynamoDB refuses every transaction",
       dynamodb_refusesHint: "No event is recorded. SQS redelivers the messages.",
-      crash_share: "Crash after recording",
+      failing_subscriber: "Failing subscriber",
+      failing_subscriberHint:
+        "Its new notifications are retried, and are undelivered within a minute.",
+      crash_share: "Crashes",
       crash_shareHint: (killed: string) =>
-        `Kills the consumer between recording and publishing. ${of(killed, "process", "processes")} killed so far.`,
+        `Kills the consumer after recording, and subscribers at any step. ${of(killed, "process", "processes")} killed so far.`,
       ofBatches: (share: string) => `${share} of the batches`,
       slow_publish_ms: "Slow SNS",
       slow_publish_msHint: "Adds this delay to each publish call.",

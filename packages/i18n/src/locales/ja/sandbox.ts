@@ -69,9 +69,11 @@ export const words: typeof english = {
       sns_refusesHint: "記録されたイベントは、復旧するまで送信待ちのままです。",
       dynamodb_refuses: "DynamoDB がトランザクションを拒否",
       dynamodb_refusesHint: "何も記録されず、SQS がメッセージを再配信します。",
-      crash_share: "記録直後のクラッシュ",
+      failing_subscriber: "失敗させるサブスクライバー",
+      failing_subscriberHint: "新しい通知は再試行され、1 分以内に未処理の通知になります。",
+      crash_share: "クラッシュ",
       crash_shareHint: (killed) =>
-        `トランザクションの後、送信の前にコンシューマーを強制終了します。これまでに ${killed} 個のプロセスを終了しました。`,
+        `コンシューマーを記録の直後に、サブスクライバーを処理の途中で強制終了します。これまでに ${killed} 個のプロセスを終了しました。`,
       ofBatches: (share) => `バッチの ${share}`,
       slow_publish_ms: "SNS の遅延",
       slow_publish_msHint: "1 回の送信にかかる時間を延ばします。",
