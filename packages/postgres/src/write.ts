@@ -57,13 +57,7 @@ export function createSqlWrite<Result>(
     database,
     writeRows,
     isolationLevel,
-    endingWith: (error) => ({
-      ...write,
-      async writeRows(tx: never) {
-        await writeRows(tx);
-        throw error;
-      },
-    }),
+    wrap: (around) => ({ ...write, writeRows: (tx: never) => around(() => writeRows(tx)) }),
     createSqlRecorder,
     // A business write has this method to give its DynamoDB request. A SQL transaction has none.
     params() {

@@ -29,7 +29,7 @@ test("only the files of core's hooks folder hook into Node", () => {
       'subscribe("http.client.request.created"',
     ],
     "core/src/hooks/earlier-clock.ts": ["globalThis.Date ="],
-    "core/src/hooks/inside-remember.ts": storage,
+    "core/src/hooks/inside-step.ts": storage,
     "core/src/hooks/promises.ts": ["node:v8"],
     "core/src/hooks/sql-caller.ts": [
       "node:async_hooks",

@@ -10,7 +10,7 @@ const postgres = {
 const write: SqlWrite = {
   params: () => ({}),
   database: {},
-  endingWith: vi.fn(),
+  wrap: vi.fn(),
   createSqlRecorder: vi.fn(() => postgres),
 };
 const timeLeft = () => 30_000;

@@ -20,6 +20,14 @@ export interface FollowUp {
   readonly component?: string;
 }
 
+/** An event that a handler wants to send. */
+export interface SentEvent {
+  readonly eventId: string;
+  readonly eventType: string;
+  /** It is sent with `tx`. */
+  readonly isStamped?: boolean | undefined;
+}
+
 /** One run of a handler. */
 export interface HandlerRun {
   readonly causedBy: CausedBy;
@@ -29,8 +37,8 @@ export interface HandlerRun {
   readonly depth: Depth;
   readonly trace: Trace | undefined;
   readonly warn: Warn;
-  /** Nothing is sent unless this succeeds. @param isStamped the event is sent with `tx` */
-  beforeSend(isStamped: boolean): Promise<unknown> | undefined;
+  /** Calls `deliver`, unless the events are refused. In a retry, it may do that after it has resolved. */
+  send(events: readonly SentEvent[], deliver: () => Promise<void>): Promise<void>;
   /** SQS has accepted this event. @param isStamped it was sent with `tx`, and may be rolled back */
   onSent(followUp: FollowUp, isStamped: boolean): void;
   /**

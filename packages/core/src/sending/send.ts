@@ -122,8 +122,7 @@ export async function sendEvents(
   timeLeft: TimeLeft,
   sender: QueueSender,
 ): Promise<void> {
-  const fifo = sender.queueUrl.endsWith(".fifo");
-  if (fifo && events.some(({ delaySeconds }) => delaySeconds !== undefined)) {
+  if (isFifo(sender) && events.some(({ delaySeconds }) => delaySeconds !== undefined)) {
     throw markAsOwnError(
       new SendRefused(
         `SQS cannot delay single events on a FIFO queue, so nothing was sent. Remove the option delaySeconds. ${SEE_TIMERS}`,
@@ -131,9 +130,17 @@ export async function sendEvents(
     );
   }
   const handlerRun = getCurrentHandlerRun();
-  // A subscriber must store the refusals that its handler has received, before the handler acts on
-  // them by sending.
-  if (handlerRun && events[0]) await handlerRun.beforeSend(events[0].isStamped === true);
+  const deliver = () => sendInRounds(events, timeLeft, sender, handlerRun);
+  await (handlerRun ? handlerRun.send(events, deliver) : deliver());
+}
+
+async function sendInRounds(
+  events: readonly OutgoingEvent[],
+  timeLeft: TimeLeft,
+  sender: QueueSender,
+  handlerRun: HandlerRun | undefined,
+): Promise<void> {
+  const fifo = isFifo(sender);
   const isSent = events.map(() => false);
   const failures = new Map<number, Failure>();
   const id = randomUUID();
@@ -173,6 +180,8 @@ export async function sendEvents(
   });
   if (unsent.length > 0) throw new SendFailed(unsent, events.length);
 }
+
+const isFifo = ({ queueUrl }: QueueSender): boolean => queueUrl.endsWith(".fifo");
 
 const BEHIND_ANOTHER = "An earlier event of its group was not sent";
 

@@ -6,9 +6,14 @@ import { utf8Bytes } from "../base/text.ts";
 import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
 import type { FollowUp } from "../sending/follow-up.ts";
 
+export interface StoredFollowUp extends FollowUp {
+  /** It was sent with `tx`, or inside `remember`. A retry can skip the code that has sent it. */
+  readonly skippable?: true;
+}
+
 export interface FollowUps {
   /** The first follow-ups. */
-  readonly sent: readonly FollowUp[];
+  readonly sent: readonly StoredFollowUp[];
   /** How many there are in all. */
   readonly sent_count: number;
 }
@@ -35,7 +40,7 @@ export function parseFollowUps(item: Item | undefined): FollowUps {
  *
  * @param sentNow what this attempt has sent
  */
-export function mergeFollowUps(earlier: FollowUps, sentNow: readonly FollowUp[]): FollowUps {
+export function mergeFollowUps(earlier: FollowUps, sentNow: readonly StoredFollowUp[]): FollowUps {
   const byName = Map.groupBy(
     [...earlier.sent, ...sentNow],
     (followUp) => `${followUp.event_type}\t${followUp.event_id}\t${followUp.component ?? ""}`,
@@ -49,27 +54,4 @@ export function mergeFollowUps(earlier: FollowUps, sentNow: readonly FollowUp[])
     return bytes <= MAX_LISTED_BYTES;
   });
   return { sent, sent_count: Math.max(byName.size, earlier.sent_count) };
-}
-
-/**
- * The event types for which an attempt has left out an earlier id, and has sent a new one. The
- * consumer treats the new id as a new event.
- *
- * @param sentNow what this attempt has sent
- */
-export function findTypesWithChangedIds(
-  earlier: FollowUps,
-  sentNow: readonly FollowUp[],
-): string[] {
-  const collectIds = (followUps: readonly FollowUp[], type: string) =>
-    new Set(
-      followUps.filter(({ event_type }) => event_type === type).map(({ event_id }) => event_id),
-    );
-  // An id that is not listed may still have been sent.
-  const unlisted = earlier.sent_count - earlier.sent.length;
-  return [...new Set(earlier.sent.map(({ event_type }) => event_type))].filter((type) => {
-    const [earlierIds, currentIds] = [collectIds(earlier.sent, type), collectIds(sentNow, type)];
-    const isAnyLeftOut = [...earlierIds].some((id) => !currentIds.has(id));
-    return isAnyLeftOut && [...currentIds].filter((id) => !earlierIds.has(id)).length > unlisted;
-  });
 }

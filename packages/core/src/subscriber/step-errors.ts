@@ -55,8 +55,8 @@ export class RefusalErased extends Error {
   override readonly name = "RefusalErased";
 }
 
-/** A step was called at the wrong time, and has had its own warning. */
-export class StepForbidden extends Error {}
+/** A step was called after the handler had returned, and has had its own warning. */
+export class StepTooLate extends Error {}
 
 /**
  * The call inside `remember` has succeeded, but DynamoDB has not stored its result. The handler
@@ -74,12 +74,18 @@ export class ResultRefused extends Error {
   override readonly name = "ResultRefused";
 }
 
-/** The second call of `remember` was not made. The handler must not go on without it. */
-export class CalledTwice extends TypeError {}
+const invalidWriteErrors = new WeakSet<object>();
 
-/** Whether Todoke has found a mistake in the handler's code. `once` and `send` wrap such an error. */
+/** Makes the error of an invalid write a mistake. It keeps its class, which may be ElectroDB's. */
+export function markAsInvalidWrite<Thrown>(error: Thrown): Thrown {
+  if (error instanceof Error) invalidWriteErrors.add(error);
+  return error;
+}
+
+/** Whether Todoke has found a mistake in the handler's code. `once` wraps such an error. */
 export const isMistake = (error: unknown): boolean =>
   error instanceof DefinitionFault ||
   error instanceof ResultRefused ||
-  ((error instanceof SendRefused || error instanceof WriteRefused) &&
-    error.cause instanceof DefinitionFault);
+  error instanceof SendRefused ||
+  (error instanceof Error && invalidWriteErrors.has(error)) ||
+  (error instanceof WriteRefused && error.cause instanceof DefinitionFault);

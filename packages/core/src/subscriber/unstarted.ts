@@ -24,9 +24,14 @@ export const noteUnstarted = (
       const command = new UpdateItemCommand({
         TableName: tableName,
         Key: { event_id: { S: key } },
-        UpdateExpression: "SET claimed_until = :zero, attempts = :zero, event_type = :type",
+        UpdateExpression:
+          "SET claimed_until = :zero, attempts = :zero, event_type = :type, stage_uuid = :true",
         ConditionExpression: "attribute_not_exists(event_id)",
-        ExpressionAttributeValues: { ":zero": { N: "0" }, ":type": { S: event.eventType } },
+        ExpressionAttributeValues: {
+          ":zero": { N: "0" },
+          ":type": { S: event.eventType },
+          ":true": { BOOL: true },
+        },
         ReturnValuesOnConditionCheckFailure: "ALL_OLD",
       });
       try {

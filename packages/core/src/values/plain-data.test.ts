@@ -11,7 +11,7 @@ import { formatWarning, type Warn } from "../diagnostics/warnings.ts";
 import { toUnrounded } from "../dynamodb/attribute-value.ts";
 import { parseOutgoingPayload, toOutgoingEvents } from "../sending/outgoing-event.ts";
 import { Attempt } from "../subscriber/attempt.ts";
-import type { NotificationClaim } from "../subscriber/claim.ts";
+import type { NotificationClaim } from "../subscriber/claimed-item.ts";
 import { createRemember } from "../subscriber/remember.ts";
 import { readNotification } from "../subscriber/subscriber.ts";
 import { copyValue } from "./copy.ts";

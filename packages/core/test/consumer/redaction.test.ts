@@ -269,7 +269,7 @@ describe("Todoke's own words stay", () => {
       'WriteRefused: The event writes one row twice: table Orders, order_id "…"',
       ({ once }) => once([put, put]),
     ],
-    ["TypeError: remember() got no function.", ({ remember }) => remember(Object(1))],
+    ["DefinitionFault: remember() got no function.", ({ remember }) => remember(Object(1))],
     // As `once` wraps the refusal of a SQL function.
     ["WriteRefused: … is banned", throws(new WriteRefused("WriteRefused: Sato is banned"))],
     ["Error: Not for sale", throws(new Error("Not for sale"))],

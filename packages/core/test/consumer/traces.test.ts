@@ -264,7 +264,7 @@ test("the receipt lists what failed attempts have sent, and what was sent after 
   });
   expect(await followUps()).toEqual([["a", "b"], 2]);
   await handle(async ({ send, once }) => {
-    await send(noted, [{ id: "b" }, { id: "c" }]);
+    await send(noted, [{ id: "b" }, { id: "c" }, { id: "a" }]);
     await once([]);
     await importedSend({ id: "d" });
   });

@@ -89,7 +89,7 @@ test.each<[string, WriteInput]>([
   ];
   expect(outcomes).toMatchObject([
     { reason: "write_refused", detail: named },
-    { why: "handler_failed", error: named },
+    { kind: "given-up", error: named },
   ]);
   expect(JSON.stringify(outcomes)).not.toContain(secret);
 });

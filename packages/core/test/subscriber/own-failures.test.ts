@@ -63,11 +63,19 @@ test.each<[string, Handler]>([
     "the error of its paid call",
     ({ remember }) => remember(() => Promise.reject(new Error("503"))),
   ],
-  ["an invalid write", ({ once }) => once([{ Delete: { TableName: "Inbox", Key: { id: "a" } } }])],
-  ["an invalid payload", ({ send }) => send(mailed, Object([1]))],
 ])("%s is an error of the handler", async (name, handler) => {
   expect(await deliver(name, handler)).toMatchObject({
     why: "handler_failed",
+    thrown: { error: expect.any(Error) },
+  });
+});
+
+test.each<[string, Handler]>([
+  ["an invalid write", ({ once }) => once([{ Delete: { TableName: "Inbox", Key: { id: "a" } } }])],
+  ["an invalid payload", ({ send }) => send(mailed, Object([1]))],
+])("%s is undelivered at once, and reaches onError", async (name, handler) => {
+  expect(await deliver(name, handler)).toMatchObject({
+    kind: "given-up",
     thrown: { error: expect.any(Error) },
   });
 });

@@ -366,7 +366,13 @@ const inPostgres =
   (outcome: object, sqlEnd?: string): Act =>
   ({ once }) => {
     const commitSql = async ([[slot]]: [[object]]) => Object.assign(slot, { outcome, sqlEnd });
-    const write = { params: () => ({}), database: {}, createSqlRecorder: () => ({ commitSql }) };
+    const createSqlRecorder = () => ({ commitSql });
+    const write = {
+      params: () => ({}),
+      database: {},
+      createSqlRecorder,
+      wrap: (): object => write,
+    };
     return once([write]);
   };
 const answerLost = inPostgres({ kind: "given-back", why: "unavailable" }, "unknown");
@@ -405,7 +411,7 @@ test("a decline after a fallback that could not reach Postgres is never charged"
   expect(await yenOf("wallet")).toBe(100);
 });
 
-test("a refused fallback in Postgres is no wait, so a changed id has its alert", async () => {
+test("a refused fallback in Postgres is no wait, so a changed id is undelivered", async () => {
   const handler =
     (mailId: string): Act =>
     async (context) => {
@@ -414,10 +420,11 @@ test("a refused fallback in Postgres is no wait, so a changed id has its alert",
     };
   await deliver(handler("first"));
   await topUp();
-  expect(await deliver(handler("second"))).toEqual({ kind: "done" });
-  expect(warn.mock.calls.map(([one]) => one)).toEqual([
-    { code: "follow_up_id_changed", type: "mail" },
-  ]);
+  expect(await deliver(handler("second"))).toMatchObject({
+    kind: "given-up",
+    error: expect.stringContaining("mail with another id"),
+  });
+  expect(await yenOf("wallet")).toBe(100);
 });
 
 test("a second stored refusal joins the first", async () => {
@@ -455,19 +462,17 @@ test.each([
 });
 
 test.each([
-  ["NotYet", true, () => new NotYet("Later")],
-  ["RetryAfter", true, () => new RetryAfter(60)],
-  ["a removed refusal", true, same],
-  ["another error", undefined, () => new Error("503")],
-])("a changed id after %s is only logged: %s", async (_, isOnlyLogged, toError) => {
+  ["NotYet", "done", () => new NotYet("Later")],
+  ["RetryAfter", "done", () => new RetryAfter(0)],
+  ["a removed refusal", "done", same],
+  ["another error", "given-up", () => new Error("503")],
+])("a changed id after %s is %s", async (_, kind, toError) => {
   // A wait before anything was sent explains no other id.
   await deliver(closed);
   await deliver(failing(toError, sending("waiting")));
   await deliver(declining(sending("waiting"), true));
-  expect(await deliver(declining(sending("cancelled"), false))).toEqual({ kind: "done" });
-  expect(warn.mock.calls.map(([one]) => one)).toEqual([
-    { code: "follow_up_id_changed", type: "mail", isOnlyLogged },
-  ]);
+  expect(await deliver(declining(sending("cancelled"), false))).toMatchObject({ kind });
+  expect(await item()).toHaveProperty("sent_count", kind === "done" ? 2 : 1);
   expect(await item()).not.toHaveProperty("waited");
 });
 
@@ -505,7 +510,7 @@ test.each(["send", "remember"])(
     const refusing = Object.create(dynamodb, {
       send: {
         value: (command: { input: { UpdateExpression?: string } }, options: object) =>
-          command.input.UpdateExpression === "SET refusals = :text"
+          command.input.UpdateExpression?.startsWith("SET refusals = :text")
             ? Promise.reject(new Error("Down"))
             : dynamodb.send(command as never, options),
       },

@@ -1,4 +1,4 @@
-import { setImmediate, setTimeout as wait } from "node:timers/promises";
+import { setTimeout as wait } from "node:timers/promises";
 import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { defineEvent, GiveUp, NotYet } from "@todoke/core";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
@@ -52,6 +52,7 @@ function deliver(handler: (context: SubscriberContext) => unknown, dynamodb = wo
 
 const item = () => world.rows.get("Inbox", { event_id: `ship/${eventId}` });
 const failed = (error: RegExp) => ({ kind: "given-back", error: expect.stringMatching(error) });
+const undelivered = (error: RegExp) => ({ kind: "given-up", error: expect.stringMatching(error) });
 const done = { kind: "done" };
 const ignore = () => {};
 const isStore = ({ parsed }: Call) => parsed.UpdateExpression === "SET remembered = :text";
@@ -76,6 +77,7 @@ test("one call is made although the next step fails ten times, and the receipt r
     event_type: "order.paid",
     used_step: "remember",
     attempts: 11,
+    stage_uuid: true,
     done_at: time.now,
   });
 });
@@ -224,20 +226,21 @@ test("a second remember() makes no call, and the first is still stored", async (
   const outcome = await deliver(({ remember }) =>
     Promise.allSettled([remember(slowly), remember(buy)]),
   );
-  expect(outcome).toEqual(failed(/called twice/));
+  expect(outcome).toMatchObject(undelivered(/called twice/));
   expect(await recalled()).toBe("label-1");
   expect(buy).toHaveBeenCalledTimes(1);
 });
 
-test("a handler that returns NotYet is retried, and one that returns writes gets a warning", async () => {
+test("a handler that returns NotYet is retried, and one that returns writes is undelivered", async () => {
   expect(await deliver(() => new NotYet("No user"))).toEqual(failed(/No user/));
-  expect(await deliver(() => [{ Put: { TableName: "Orders", Item: {} } }])).toEqual(done);
-  expect(warn.mock.calls).toEqual([[{ code: "handler_returned_writes" }, expect.anything()]]);
+  expect(await deliver(() => [{ Put: { TableName: "Orders", Item: {} } }])).toMatchObject(
+    undelivered(/returned writes/),
+  );
 });
 
 test("once() inside remember() is refused instead of waiting for itself", async () => {
   const outcome = await deliver(({ remember, once }) => remember(() => once([])));
-  expect(outcome).toEqual(failed(/inside remember/));
+  expect(outcome).toMatchObject(undelivered(/inside remember/));
 });
 
 test("an old claim with a TTL is respected, and then loses its TTL", async () => {
@@ -299,30 +302,22 @@ const checkOf = (ConditionExpression: string) => [
 test("a handler can report a failed condition with send(), but not an invalid write", async () => {
   const reporting = (condition: string) => (it: SubscriberContext) =>
     it.once(checkOf(condition)).catch(() => it.send(bought, label));
-  expect(await deliver(reporting("attribute_exists(count)"))).toEqual(failed(/^WriteRefused/));
+  expect(await deliver(reporting("attribute_exists(count)"))).toMatchObject(
+    undelivered(/^WriteRefused/),
+  );
   expect(sendEvents).toHaveBeenCalledTimes(0);
   expect(await deliver(reporting("attribute_exists(event_id)"))).toEqual(done);
   expect(sendEvents).toHaveBeenCalledTimes(1);
 });
 
-test("a send() that is refused during a once() that then fails prevents the receipt", async () => {
-  const outcome = await deliver(async ({ once, send }) => {
-    const writing = once(checkOf("attribute_exists(event_id)")).catch(ignore);
-    await setImmediate();
-    await send(bought, label).catch(ignore);
-    await writing;
-  });
-  expect(outcome).toEqual(failed(/send\(\) was called after once/));
-});
-
 test("a subscriber's send refuses tx, which it could not honour", async () => {
   const outcome = await deliver(({ send }) => send(bought, label, { tx: {} }));
-  expect(outcome).toEqual(failed(/^SendRefused: .*takes no tx/));
+  expect(outcome).toMatchObject(undelivered(/^SendRefused: .*takes no tx/));
 });
 
-test("an invalid payload prevents the receipt, even if its error is caught", async () => {
+test("an invalid payload is undelivered, even if its error is caught", async () => {
   const outcome = await deliver(({ send }) => send(bought, { label: "" }).catch(ignore));
-  expect(outcome).toEqual(failed(/^SendRefused/));
+  expect(outcome).toMatchObject(undelivered(/^SendRefused/));
 });
 
 test("a remember() that is not awaited and fails prevents once()", async () => {
@@ -331,16 +326,4 @@ test("a remember() that is not awaited and fails prevents once()", async () => {
     return once([]);
   });
   expect(outcome).toEqual(failed(/sold out/));
-});
-
-test.each<[string, (context: SubscriberContext) => unknown]>([
-  ["remember", ({ remember }) => remember(buy)],
-  ["send", ({ send }) => send(bought, label)],
-])("%s() after once() does nothing, and says so", async (name, step) => {
-  const outcome = await deliver((context) => context.once([]).then(() => step(context)));
-  expect(outcome).toHaveProperty(
-    "warning.cause",
-    expect.stringContaining(`${name}() was called after once()`),
-  );
-  expect([...buy.mock.calls, ...sendEvents.mock.calls]).toEqual([]);
 });

@@ -149,7 +149,6 @@ test.each<[string, NotificationHandler]>([
   ],
 ])("no receipt is written if once() is not awaited and %s", async (name, handler) => {
   expect(await deliver(name, handler)).toMatchObject({
-    kind: "given-back",
     error: expect.stringContaining("WriteRefused"),
   });
   await deliver(name, reserve(name));
@@ -193,47 +192,30 @@ const update = (Key: object, UpdateExpression: string, one: unknown = 1) => ({
 const sqlWrite = { params: () => ({}), createSqlRecorder: () => ({}) };
 const DEEP = JSON.parse(`${"[".repeat(40)}${"]".repeat(40)}`);
 
-const MISTAKES: readonly (readonly [string, string, readonly WriteInput[], RegExp])[] = [
-  ["a wrong key name", "given-back", [update({ id: "a" }, "ADD pieces :one")], /^WriteRefused/],
-  ["a reserved word", "given-back", [update({ sku: "a" }, "ADD count :one")], /^WriteRefused/],
-  [
-    "a value of the wrong type",
-    "given-back",
-    [update({ sku: "a" }, "ADD pieces :one", "1")],
-    /^WriteRefused/,
-  ],
-  [
-    "a value that is too deep",
-    "given-back",
-    [update({ sku: "a" }, "SET tree = :one", DEEP)],
-    /^WriteRefused/,
-  ],
-  [
-    "one row twice",
-    "given-back",
-    [Stock.put({ sku: "a" }), Stock.delete({ sku: "a" })],
-    /^WriteRefused/,
-  ],
+const MISTAKES: readonly (readonly [string, readonly WriteInput[], RegExp])[] = [
+  ["a wrong key name", [update({ id: "a" }, "ADD pieces :one")], /^WriteRefused/],
+  ["a reserved word", [update({ sku: "a" }, "ADD count :one")], /^WriteRefused/],
+  ["a value of the wrong type", [update({ sku: "a" }, "ADD pieces :one", "1")], /^WriteRefused/],
+  ["a value that is too deep", [update({ sku: "a" }, "SET tree = :one", DEEP)], /^WriteRefused/],
+  ["one row twice", [Stock.put({ sku: "a" }), Stock.delete({ sku: "a" })], /^WriteRefused/],
   [
     "a row that ElectroDB refuses",
-    "given-back",
     [Stock.put(Object({ pieces: "many" }))],
     /^ElectroValidationError/,
   ],
-  ["NaN", "given-up", [update({ sku: "a" }, "ADD pieces :one", Number.NaN)], /^DefinitionFault/],
-  ["a transaction beside a row", "given-up", [sqlWrite, put("a")], /^DefinitionFault/],
-  ["no array", "given-up", Object(put("a")), /^DefinitionFault/],
+  ["NaN", [update({ sku: "a" }, "ADD pieces :one", Number.NaN)], /^DefinitionFault/],
+  ["a transaction beside a row", [sqlWrite, put("a")], /^DefinitionFault/],
+  ["no array", Object(put("a")), /^DefinitionFault/],
   [
     "marshalled values",
-    "given-up",
     [update({ sku: "a" }, "SET pieces = :one", { N: "1" })],
     /^DefinitionFault/,
   ],
 ];
 
 test.each(MISTAKES)(
-  "once() with %s is %s without a receipt, whatever the handler does with the error",
-  async (name, kind, writes, error) => {
+  "once() with %s is undelivered, whatever the handler does with the error",
+  async (name, writes, error) => {
     const reactions: NotificationHandler[] = [
       async () => {},
       (_, { once }) => once([put(name)]),
@@ -247,7 +229,7 @@ test.each(MISTAKES)(
           return react(notification, context);
         }),
       );
-      expect(outcome).toMatchObject({ kind, error: expect.stringMatching(error) });
+      expect(outcome).toMatchObject({ kind: "given-up", error: expect.stringMatching(error) });
     }
     expect(await deliver(name, reserve(name))).toEqual({ kind: "done" });
     expect(await pieces(name)).toBe(-1);
@@ -279,12 +261,12 @@ test("superseded writes that change an amount are given up at once, even if the 
   expect(outcome).toMatchObject({ kind: "given-up", error: expect.stringContaining("an amount") });
 });
 
-test("once() takes 99 writes. With 100 the notification is retried, even if the error is caught", async () => {
+test("once() takes 99 writes. With 100 the notification is undelivered, even if the error is caught", async () => {
   const stock = (count: number) =>
     Array.from({ length: count }, (_, index) => Stock.put({ sku: `bolt-${index}`, pieces: 1 }));
-  expect(await deliver("bulk", (_, { once }) => once(stock(100)).catch(() => {}))).toEqual({
-    kind: "given-back",
-    error: expect.stringMatching(/^RangeError: once\(\) got 100 writes.* limit is 99\..{0,200}$/),
+  expect(await deliver("bulk", (_, { once }) => once(stock(100)).catch(() => {}))).toMatchObject({
+    kind: "given-up",
+    error: expect.stringMatching(/once\(\) got 100 writes.* limit is 99\..{0,200}$/),
   });
   expect(await pieces("bolt-0")).toBeUndefined();
   expect(await deliver("bulk", (_, { once }) => once(stock(99)))).toEqual({ kind: "done" });
@@ -301,17 +283,6 @@ test("once() does not commit after work that was not awaited has failed", async 
   expect(await pieces("card")).toBeUndefined();
 });
 
-test("an error after once() is reported, and promises no retry", async () => {
-  const outcome = await deliver("late", async (...given) => {
-    await reserve("fan")(...given);
-    throw new Error("no paper");
-  });
-  expect(outcome).toEqual({
-    kind: "done",
-    warning: { code: "failed_after_once", cause: expect.stringContaining("no paper") },
-  });
-});
-
 test("once() writes nothing after another delivery has taken over", async () => {
   const outcome = await deliver("slow", async (...given) => {
     time.now += 10_001;
@@ -319,14 +290,10 @@ test("once() writes nothing after another delivery has taken over", async () => 
     await reserve("jar")(...given);
   });
   expect(outcome).toEqual({ kind: "given-back", error: expect.stringContaining("took over") });
-  expect(warn).toHaveBeenCalledWith(
-    { code: "once_taken_over" },
-    { type: "order.placed", eventId: "slow" },
-  );
   expect(await pieces("jar")).toBe(-1);
 });
 
-test("once() after the end of the handler is refused with warnings", async () => {
+test("once() after the end of the handler is refused with an alert", async () => {
   const ended = Promise.withResolvers<void>();
   await deliver(
     "over",
@@ -335,8 +302,8 @@ test("once() after the end of the handler is refused with warnings", async () =>
   ended.resolve();
   await expect
     .poll(() => warn.mock.calls.map(([{ code }]) => code))
-    .toEqual(["once_after_return", "handler_work_failed"]);
-  expect(warn.mock.lastCall?.[0].isOnlyLogged).toBe(true);
+    .toEqual(["handler_work_failed"]);
+  expect(warn.mock.lastCall?.[0].isOnlyLogged).toBe(false);
   expect(await pieces("urn")).toBeUndefined();
 });
 
@@ -384,7 +351,11 @@ test("once() passes a transaction to Postgres, and says whether it has changed t
       changed.push(slot.prepared.sql?.hasChangedInput?.());
       slot.outcome = createRetry("unavailable", "no server");
     };
-    const transaction = { params: () => ({}), createSqlRecorder: () => ({ commitSql }) };
+    const transaction = {
+      params: () => ({}),
+      createSqlRecorder: () => ({ commitSql }),
+      wrap: (): object => transaction,
+    };
     return once([transaction]);
   });
   expect(outcome).toEqual({ kind: "given-back", error: expect.stringContaining("no server") });

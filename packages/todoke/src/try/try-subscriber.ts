@@ -8,6 +8,7 @@ import type { EventType } from "@todoke/core/definition/event";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
+import { getCurrentHandlerRun } from "@todoke/core/sending/follow-up";
 import { parseOutgoingPayload } from "@todoke/core/sending/outgoing-event";
 import { SendFailed } from "@todoke/core/sending/send";
 import { findHandler } from "@todoke/core/subscriber/dispatch";
@@ -145,6 +146,9 @@ export async function trySubscriber<
             payload: parseOutgoingPayload(event),
             ...(delaySeconds !== undefined && { delaySeconds }),
           });
+          // A retry is compared with these follow-ups.
+          const followUp = { event_id: eventId, event_type: eventType, message_id: randomUUID() };
+          getCurrentHandlerRun()?.onSent(followUp, false);
         }
       };
       // A test has its own timeout, so this time never runs out.

@@ -1,0 +1,357 @@
+// Only the handler's return finishes a notification, so `once` can stand anywhere in it.
+import { setTimeout as wait } from "node:timers/promises";
+import { defineEvent, NotYet } from "@todoke/core";
+import { subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { createRecorder } from "@todoke/core/recording/record";
+import { withSql } from "@todoke/core/recording/sql";
+import { toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
+import { sendEvents } from "@todoke/core/sending/send";
+import { type HandlerContext, handleNotification } from "@todoke/core/subscriber/subscriber";
+import { noteUnstarted } from "@todoke/core/subscriber/unstarted";
+import type { Call } from "@todoke/local/faults/wire";
+import { useWorld } from "@todoke/testing/use-world";
+import { startWorld } from "@todoke/testing/world";
+import { beforeEach, describe, expect, test, vi } from "vitest";
+import * as z from "zod";
+
+const world = useWorld(() =>
+  startWorld({ tables: { Inbox: subscriberInbox, Rows: subscriberInbox } }),
+);
+const time = { now: 1_779_235_200_000 };
+const warn = vi.fn();
+let eventId = "";
+/** The ids of the events that SQS has accepted. */
+let sent: string[] = [];
+beforeEach(({ task }) => {
+  eventId = task.id;
+  sent = [];
+  warn.mockClear();
+});
+
+type Handler = (context: HandlerContext) => Promise<unknown>;
+
+/** Sends as `todoke/send` does. */
+function sendToQueue(events: Parameters<typeof sendEvents>[0]) {
+  const { sqs } = world.host;
+  const send = async (
+    command: { input: { Entries: { MessageBody: string }[] } },
+    options: object,
+  ) => {
+    const response = await sqs.send(command as never, options);
+    sent.push(...command.input.Entries.map(({ MessageBody }) => JSON.parse(MessageBody).data));
+    return response;
+  };
+  return sendEvents(events, () => 10_000, {
+    ...world.host,
+    sqs: Object.create(sqs, { send: { value: send } }),
+    random: Math.random,
+    queueUrl: world.messaging.events.url,
+  });
+}
+
+function createSubscriber(stage = "shop/production") {
+  const inbox = { ...world.host, tableName: "Inbox", random: Math.random, clock: () => time.now };
+  const recorder = withSql(createRecorder(inbox), { ...inbox, component: "test" });
+  return {
+    ...inbox,
+    name: "points",
+    recorder,
+    sendEvents: sendToQueue,
+    warn,
+    getStage: () => stage,
+  };
+}
+
+const deliver = (handler: Handler, stage?: string) =>
+  handleNotification(
+    { eventId, eventType: "order.paid", subject: undefined, body: {} },
+    (_, context) => handler(context),
+    () => 10_000,
+    createSubscriber(stage),
+  );
+
+/** The process dies when this function has ended, and its claim then expires. */
+async function crashAfter(handler: Handler) {
+  const { promise, resolve, reject } = Promise.withResolvers();
+  void deliver((context) =>
+    handler(context)
+      .then(resolve, reject)
+      .then(() => new Promise(() => {})),
+  );
+  await promise;
+  expect(await deliver(async () => {})).toMatchObject({ why: "claimed" });
+  time.now += 10_001;
+}
+
+const keyOf = (id: string) => ({ event_id: `${eventId}/${id}` });
+const add = (id: string, ConditionExpression?: string) => [
+  {
+    Update: {
+      TableName: "Rows",
+      Key: keyOf(id),
+      UpdateExpression: "ADD yen :ten",
+      ConditionExpression,
+      ExpressionAttributeValues: { ":ten": 10 },
+    },
+  },
+];
+const IF_EXISTS = "attribute_exists(event_id)";
+const yenOf = (...ids: string[]) =>
+  Promise.all(ids.map(async (id) => (await world.rows.get("Rows", keyOf(id)))?.yen));
+const item = () => world.rows.get("Inbox", { event_id: `points/${eventId}` });
+
+const fail = () => Promise.reject(new Error("503"));
+const ignore = () => {};
+const thenFail =
+  (handler: Handler): Handler =>
+  (context) =>
+    handler(context).then(fail);
+const charge: Handler = async ({ once }) => once(add("a"));
+const coupon = defineEvent({ type: "coupon", schema: z.string(), eventId: (id) => id });
+const importedSend = (id: string) => sendToQueue(toOutgoingEvents(coupon, id, undefined));
+
+const DONE = { kind: "done" };
+const undelivered = (text: string) => ({ kind: "given-up", error: expect.stringContaining(text) });
+
+test("a failure after once() is retried, the rows are written once, and the receipt is small", async () => {
+  expect(await deliver(thenFail(charge))).toMatchObject({ kind: "given-back", rows: "committed" });
+  await crashAfter(charge);
+  const outcome = await deliver(async ({ once, send, remember }) => {
+    await once(add("a"));
+    await send(coupon, await remember(() => "C-1"));
+  });
+  expect([outcome, await yenOf("a"), sent]).toEqual([DONE, [10], ["C-1"]]);
+  expect(await deliver(charge)).toEqual({ kind: "skipped" });
+  expect(
+    Object.keys((await item()) ?? {})
+      .sort()
+      .join(" "),
+  ).toBe("attempts done_at event_id event_type sent sent_count stage_uuid used_step");
+});
+
+test.each<[string, number, Handler]>([
+  ["returns once()", 2, ({ once }) => once(add("a"))],
+  ["awaits once()", 3, charge],
+  ["has a fallback", 4, ({ once }) => once(add("a", IF_EXISTS)).catch(() => once(add("a")))],
+])("a handler that %s makes %i calls", async (_, count, handler) => {
+  const calls = new Set<object>();
+  const match = (call: Call) => call.phase !== "response" && !calls.add(call);
+  world.faults.add({ match, fault: { kind: "drop-response" } });
+  expect([await deliver(handler), calls.size]).toEqual([DONE, count]);
+});
+
+test("after a lost response, the item does not get claimed_until back, and the retry skips the rows", async () => {
+  world.faults.add({ operation: "TransactWriteItems", fault: { kind: "drop-response" } });
+  expect(await deliver(charge)).toMatchObject({ why: "unavailable" });
+  world.faults.clear();
+  expect(await item()).toMatchObject({ once_committed: true, held_until: 0 });
+  expect(await item()).not.toHaveProperty("claimed_until");
+  expect([await deliver(charge), await yenOf("a")]).toEqual([DONE, [10]]);
+});
+
+test("a committed fallback keeps its refusal, also after NotYet", async () => {
+  const paths: string[] = [];
+  const upsert: Handler = ({ once }) =>
+    once(add("a", IF_EXISTS)).then(
+      () => paths.push("updated"),
+      () => once(add("a")).then(() => paths.push("created")),
+    );
+  await crashAfter(upsert);
+  const waits: Handler = ({ once }) =>
+    once(add("a", IF_EXISTS)).catch(() => Promise.reject(new NotYet("No row")));
+  expect(await deliver(waits)).toMatchObject({ why: "not_yet" });
+  expect(await deliver(upsert)).toEqual(DONE);
+  expect([paths, await yenOf("a")]).toEqual([["created", "created"], [10]]);
+});
+
+describe("a second once()", () => {
+  test.each<[string, Handler]>([
+    ["in turn", ({ once }) => once(add("a")).then(() => once(add("b")))],
+    ["in Promise.all", ({ once }) => Promise.all([once(add("a")), once(add("b"))])],
+    [
+      "whose error is caught",
+      ({ once }) => once(add("a")).then(() => once(add("b")).catch(ignore)),
+    ],
+    [
+      "after one that is returned",
+      ({ once }) => [once(add("a")), once(add("b"))][0] as Promise<void>,
+    ],
+  ])("%s is undelivered, and stays so after the fix", async (_, handler) => {
+    const refused = undelivered("The first call's rows are committed");
+    expect(await deliver(handler)).toMatchObject(refused);
+    const fixed = vi.fn<Handler>(({ once }) => once([...add("a"), ...add("b")]));
+    expect(await deliver(fixed)).toMatchObject(refused);
+    expect([fixed.mock.calls, await yenOf("a", "b")]).toEqual([[], [10, undefined]]);
+  });
+
+  test("is retried if the claim cannot store the mistake", async () => {
+    const match = ({ body }: Call) => body.includes("SET once_repeated");
+    world.faults.add({ match, fault: { kind: "refuse" } });
+    expect(await deliver(({ once }) => once(add("a")).then(() => once(add("b"))))).toMatchObject({
+      why: "unavailable",
+    });
+  });
+});
+
+describe("a retry after the commit", () => {
+  test.each<[string, string, Handler]>([
+    ["returns", "returned without that call", async () => {}],
+    ["sends a decline", "returned without that call", ({ send }) => send(coupon, "declined")],
+    ["sends it with todoke/send", "returned without that call", () => importedSend("declined")],
+    [
+      "makes a new remember() first",
+      "a new remember()",
+      ({ remember, once }) =>
+        remember(() => sent.push("mail"))
+          .catch(ignore)
+          .then(() => once(add("a"))),
+    ],
+  ])("that %s is undelivered, and can be sent again", async (_, text, handler) => {
+    await crashAfter(charge);
+    expect(await deliver(handler)).toMatchObject(undelivered(text));
+    expect(sent).toEqual([]);
+    expect([await deliver(charge), await yenOf("a")]).toEqual([DONE, [10]]);
+  });
+
+  test("sends its held events in order when it reaches once()", async () => {
+    await crashAfter(charge);
+    const outcome = await deliver(async ({ once, send }) => {
+      await send(coupon, "1");
+      await importedSend("2");
+      sent.push("once");
+      await once(add("a"));
+      await send(coupon, "3");
+    });
+    expect([outcome, sent]).toEqual([DONE, ["once", "1", "2", "3"]]);
+  });
+
+  test("is retried if a held event is not sent, even if the handler catches the error", async () => {
+    await crashAfter(charge);
+    world.faults.add({ operation: "SendMessageBatch", fault: { kind: "refuse" } });
+    const outcome = await deliver(async ({ once }) => {
+      await importedSend("1");
+      await once(add("a")).catch(ignore);
+    });
+    expect(outcome).toMatchObject({ why: "unavailable" });
+  });
+
+  test("takes the same path if its deciding read is in remember()", async () => {
+    const handler: Handler = async ({ once, remember }) => {
+      if (await remember(async () => (await yenOf("a"))[0] !== undefined)) return;
+      await once(add("a"));
+      sent.push("mail");
+    };
+    await deliver(thenFail(handler));
+    expect([await deliver(handler), sent]).toEqual([DONE, ["mail", "mail"]]);
+  });
+
+  test("may make a new remember() beside once()", async () => {
+    await crashAfter(charge);
+    const outcome = await deliver(({ once, remember }) =>
+      Promise.all([remember(() => sent.push("mail")), once(add("a"))]),
+    );
+    expect([outcome, sent]).toEqual([DONE, ["mail"]]);
+  });
+});
+
+describe("a retry's follow-up", () => {
+  const sending =
+    (...ids: string[]): Handler =>
+    async ({ send }) => {
+      for (const id of ids) await send(coupon, id);
+    };
+
+  test("with another id is not sent, and nothing is committed", async () => {
+    await deliver(thenFail(sending("random-1")));
+    const refused = undelivered("coupon with another id");
+    expect(await deliver(sending("random-2"))).toMatchObject(refused);
+    expect(await deliver((it) => sending("random-3")(it).then(() => charge(it)))).toMatchObject(
+      refused,
+    );
+    expect([sent, await yenOf("a")]).toEqual([["random-1"], [undefined]]);
+  });
+
+  test("with a new id waits for the earlier one, and keeps its place", async () => {
+    await deliver(thenFail(sending("b")));
+    expect([await deliver(sending("a", "b", "c")), sent]).toEqual([DONE, ["b", "a", "b", "c"]]);
+  });
+
+  test("may be new, if the earlier one was sent inside remember()", async () => {
+    const first: Handler = ({ remember, send }) => remember(() => send(coupon, "a"));
+    await deliver(thenFail(first));
+    const outcome = await deliver((it) => first(it).then(() => sending("b")(it)));
+    expect([outcome, sent]).toEqual([DONE, ["a", "b"]]);
+  });
+
+  test("may have another id when an admin repeats the handler", async () => {
+    await deliver(sending("a"));
+    const { done_at: _, ...reopened } = { ...(await item()), done_at: 0 };
+    await world.rows.put("Inbox", { ...reopened, claimed_until: 0, reopened_at: time.now });
+    expect([await deliver(sending("b")), sent]).toEqual([DONE, ["a", "b"]]);
+  });
+});
+
+test.each<[string, object, Handler]>([
+  [
+    "a rejection of Promise.allSettled",
+    undelivered("1 of 2 calls have failed"),
+    () => Promise.allSettled([wait(1), fail()]),
+  ],
+  ["a Promise.allSettled without one", DONE, () => Promise.allSettled([wait(1)])],
+  ["rows with the status rejected", DONE, async () => [{ id: 1, status: "rejected", reason: "" }]],
+  ["the writes that it has committed", DONE, ({ once }) => once(add("a")).then(() => add("a"))],
+  [
+    "the writes of its fallback",
+    undelivered("returned writes"),
+    ({ once }) => once(add("a", IF_EXISTS)).catch(() => add("a")),
+  ],
+])("a handler that returns %s", async (_, outcome, handler) => {
+  expect(await deliver(handler)).toMatchObject(outcome);
+});
+
+test("after a returned once(), a send() that was not awaited leaves, and a remember() has an alert", async () => {
+  await deliver(({ once, send, remember }) => {
+    const writing = once(add("a"));
+    void writing.then(() => send(coupon, "a")).then(() => remember(ignore).catch(ignore));
+    return writing;
+  });
+  expect(sent).toEqual(["a"]);
+  expect(warn.mock.calls).toMatchObject([
+    [{ code: "handler_work_failed", isOnlyLogged: false }, {}],
+  ]);
+});
+
+describe("idempotencyUuid", () => {
+  async function readUuid(stage?: string) {
+    let uuid = "";
+    await deliver(async ({ idempotencyUuid }) => {
+      uuid = idempotencyUuid;
+      await fail();
+    }, stage);
+    return uuid;
+  }
+
+  test("is the same in each attempt, and differs between stages", async () => {
+    eventId = "O-1";
+    const first = await readUuid();
+    expect([first, await readUuid()]).toEqual(
+      Array(2).fill("9119b02c-dc25-5f9c-920f-d454f91ede76"),
+    );
+    expect(await readUuid("shop/staging")).not.toBe(first);
+  });
+
+  test("has the stage if the notification waited behind another one", async () => {
+    await noteUnstarted([{ eventId, eventType: "order.paid" }], () => 10_000, createSubscriber());
+    expect(await readUuid()).not.toBe(await readUuid("shop/staging"));
+  });
+
+  test("stays as it was for an item that version 0.9 has created", async () => {
+    eventId = "O-2";
+    await world.rows.put("Inbox", { event_id: "points/O-2", claimed_until: 0, attempts: 1 });
+    expect([await readUuid(), await readUuid()]).toEqual(
+      Array(2).fill("95c363bc-99b0-559e-bf53-3ef17aac8268"),
+    );
+    await deliver(charge);
+    expect(await item()).not.toHaveProperty("stage_uuid");
+  });
+});
