@@ -1,5 +1,5 @@
 import type { TableKeys } from "@todoke/core/dynamodb/tables";
-import { parseRetryPolicy } from "@todoke/core/retrying/policy";
+import { parseRetryPolicy, type RetryPolicy } from "@todoke/core/retrying/policy";
 import type { SubscriberName } from "@todoke/core/telemetry/subscriber-names";
 import { Resource } from "sst";
 import { LINK_PREFIX, type OwnSettings, toInboxLinkName } from "./variables.ts";
@@ -54,5 +54,8 @@ export const typesVariable = env.TODOKE_TYPES;
 /** How far the local sandbox has moved the clock, in milliseconds. It can change with each invocation. */
 export const clockAhead = (): number => Number(process.env.TODOKE_CLOCK_AHEAD_MS) || 0;
 
+const statedPolicy = parseRetryPolicy(env.TODOKE_RETRIES);
+
 /** How SQS retries the messages of this function. A subscriber that `subscribe()` has not made has none. */
-export const retryPolicy = parseRetryPolicy(env.TODOKE_RETRIES);
+export const retryPolicy: RetryPolicy | undefined =
+  statedPolicy && env.TODOKE_SKIP_DELAYS ? { ...statedPolicy, skipsDelays: true } : statedPolicy;

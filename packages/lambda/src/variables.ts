@@ -55,6 +55,8 @@ export interface OwnSettings {
   readonly TODOKE_COMPONENT?: string;
   readonly TODOKE_RETENTION_DAYS?: string;
   readonly TODOKE_RETRIES?: string;
+  /** Only with `todoke start --once`. */
+  readonly TODOKE_SKIP_DELAYS?: string;
   readonly TODOKE_TABLE_KEYS?: string;
   readonly TODOKE_QUEUE_URL?: string;
   readonly TODOKE_TYPES?: string;
@@ -98,6 +100,7 @@ interface ReaderFacts {
 const toReaderSettings = ({ component, retries }: ReaderFacts): OwnSettings => ({
   TODOKE_COMPONENT: component,
   ...(retries && { TODOKE_RETRIES: formatRetryPolicy(retries) }),
+  ...(retries?.skipsDelays && { TODOKE_SKIP_DELAYS: "true" }),
 });
 
 interface ConsumerFacts extends ComponentFacts<"consumer">, ReaderFacts {

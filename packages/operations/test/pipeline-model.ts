@@ -132,6 +132,7 @@ export function createModel(options: Options = {}) {
       const isPause = hasFailed && one.habit === "pauses";
       const quick = isQuick ? QUICK[one.receives - 1] : undefined;
       if (quick) one.visibleAt = now + quick;
+      const isGranted = isPause && now + requestedSeconds > one.visibleAt;
       if (isPause) pausedUntil = Math.max(one.visibleAt, now + requestedSeconds);
       if (isPause || (isFifo && pausedUntil)) one.visibleAt = pausedUntil;
       one.row = {
@@ -147,6 +148,7 @@ export function createModel(options: Options = {}) {
         last_at: iso(now),
         next_at: iso(one.visibleAt),
         paused_until: isPause ? iso(one.visibleAt) : undefined,
+        granted_until: isGranted ? iso(one.visibleAt) : one.row?.granted_until,
         message_group_id: one.group,
         deadline: iso(now + 86_400),
         expires_at: iso(one.visibleAt + 160),

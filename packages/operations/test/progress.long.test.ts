@@ -312,16 +312,30 @@ test("one message that keeps failing is behind after two retries, also when SQS 
   expect(run(3_000, "healthy", 10)).toEqual(["flowing", "behind"]);
 });
 
-test.each([
-  [false, "load_failing"],
-  [true, "subscriber_failing"],
-])("a long pause of RetryAfter is behind (subscriber: %s)", (isSubscriber, code) => {
-  const { step } = createModel({ isSubscriber, requestedSeconds: 900 });
+test.each<[Options, string[]]>([
+  [{}, ["idle: load_failing info"]],
+  [{ isSubscriber: true }, ["idle: subscriber_failing info"]],
+  [{ isFifo: true }, ["flowing: load_failing info", "behind: load_failing warning"]],
+  [
+    { isFifo: true, isSubscriber: true },
+    ["flowing: subscriber_failing info", "behind: subscriber_failing warning"],
+  ],
+])("a long delay of RetryAfter is behind only on FIFO: %o", (options, expected) => {
+  const { step } = createModel({ ...options, requestedSeconds: 900 });
   step("healthy", 1, "pauses");
-  const seen = Array.from({ length: 2_000 }, () => step("healthy", 0)).flatMap((one) =>
+  const seen = Array.from({ length: 3_000 }, () => step("healthy", 0)).flatMap((one) =>
     one ? `${one.state}: ${one.causes.map((cause) => `${cause.code} ${cause.severity}`)}` : [],
   );
-  expect([...new Set(seen)]).toEqual([`flowing: ${code} info`, `behind: ${code} warning`]);
+  expect([...new Set(seen)]).toEqual(expected);
+});
+
+test("an error after a long delay has its own time before it is behind", () => {
+  const { send, run, release } = createModel({ isQuick: true, requestedSeconds: 3_600 });
+  send("pauses");
+  run(3_590, "healthy", 20);
+  release("pauses", "throws");
+  expect(run(300, "healthy", 20)).toEqual(["flowing"]);
+  expect(run(400, "healthy", 20)).toEqual(["flowing", "behind"]);
 });
 
 describe.each<Options & { pollSeconds: number }>([
@@ -355,7 +369,7 @@ describe.each<Options & { pollSeconds: number }>([
     return { ...model, pass, where: `seed ${seed}` };
   }
 
-  test("pauses without end are never a stall, and have one warning and one end", () => {
+  test("pauses without end are never a stall, and have at most one warning and one end", () => {
     for (const seed of SEEDS) {
       const { pass, pick, release, where } = startPauses(seed);
       const traffic = [
@@ -364,6 +378,11 @@ describe.each<Options & { pollSeconds: number }>([
         pick(["pauses", undefined] as const),
       ] as const;
       expect(pass(150, ...traffic).urgent, where).toEqual([]);
+      // The other seeds ask for less than the usual backoff, so their events are simply failing.
+      if (seed % 4 === 3 && !options.isFifo) {
+        expect(pass(1_200, ...traffic), where).toMatchObject({ urgent: [], alerts: [] });
+        continue;
+      }
       expect(pass(1_200, ...traffic), where).toMatchObject({
         urgent: [`${failing} warning`],
         alerts: ["problem"],
@@ -411,12 +430,12 @@ describe.each<Options & { pollSeconds: number }>([
   test("errors after a pause are a stall", () => {
     const { send, run, release } = createModel({ ...options, isQuick: true });
     for (let count = 0; count < 3; count++) send("pauses");
-    expect(run(120, "healthy")).toEqual(["flowing"]);
+    expect(run(120, "healthy")).toEqual([options.isFifo ? "flowing" : "idle"]);
     release("pauses", "throws");
     expect(run(120, "healthy").at(-1)).toBe("stalled");
   });
 
-  test("a long pause is behind during other traffic, also when SQS hides its age", () => {
+  test("during other traffic, a long delay after errors is behind only on FIFO", () => {
     const { send, run, release } = createModel({
       ...options,
       isQuick: true,
@@ -425,7 +444,7 @@ describe.each<Options & { pollSeconds: number }>([
     send("throws");
     run(15, "healthy", 5);
     release("throws", "pauses");
-    expect(run(480, "healthy", 5)).toEqual(["flowing", "behind"]);
+    expect(run(480, "healthy", 5)).toEqual(options.isFifo ? ["flowing", "behind"] : ["flowing"]);
   });
 
   test("a burst of pauses is no stall, although each attempt waits for its turn", () => {

@@ -325,13 +325,15 @@ describe("the sweeper", () => {
       buildRetry("just-expired", {}, ago(15)),
       buildRetry("failed", {}, ago(60)),
       buildRetry("waited", { ...NOT_YET, waits: 3 }, ago(60)),
+      buildRetry("delayed", { not_before: isoTime(world.clock() + MINUTE) }, ago(60)),
+      buildRetry("was-delayed", { not_before: isoTime(world.clock() - 60 * MINUTE) }, ago(60)),
       inMailer("mail", {}, 60),
     );
     const purge = (QueueUrl: string) => world.owner.sqs.send(new PurgeQueueCommand({ QueueUrl }));
     await world.put(world.messaging.events.url, "{}");
     await world.put(mailerUrl(), "{}");
     await clean();
-    expect(await stored()).toEqual(["current", "just-expired", "mail", "waited"]);
+    expect(await stored()).toEqual(["current", "delayed", "just-expired", "mail", "waited"]);
 
     await purge(world.messaging.events.url);
     await purge(mailerUrl());

@@ -56,8 +56,11 @@ export const limits = {
   /** How long an event waits with `NotYet`, unless it states another time. */
   defaultWaitSeconds: 3_600,
 
-  /** The longest pause that `RetryAfter` gets. */
-  maxRequestedPauseSeconds: 15 * 60,
+  /**
+   * How long a function hides a message at most. SQS allows 12 hours from the receive, and Lambda
+   * may have held the message for a while before the function has run.
+   */
+  maxHiddenSeconds: 11 * 60 * 60,
 
   /**
    * After this time, an app may delete the rows that `send` with `tx` wrote in Postgres. From then

@@ -44,6 +44,7 @@ const REASONS = {
   rolled_back: { source: "consumer", fault: "elsewhere", error: "plain" },
   commit_unknown: { source: "consumer", fault: "elsewhere", error: "plain" },
   chain_too_long: { source: "consumer", fault: "elsewhere", error: "plain" },
+  delay_too_long: { source: "consumer", fault: "elsewhere", error: "advice" },
   too_many_receives: { source: "queue", fault: "elsewhere", error: "plain" },
   subscriber_failed: { source: "delivery", fault: "elsewhere", error: "thrown" },
   subscriber_gave_up: { source: "delivery", fault: "elsewhere", error: "own_text" },

@@ -34,8 +34,8 @@ export function parseRequestedPause(value: unknown): RequestedPause | undefined 
  * Builds the message of a `RetryAfter`. It never quotes an unreadable value, which could hold
  * personal data.
  *
- * @returns the text, and in `quoted` its pieces that may be from the payload. Seconds up to the
- * limit are not listed there, because the time of the next attempt shows them anyway.
+ * @returns the text, and in `quoted` its pieces that may be from the payload. Seconds for which
+ * a message can be hidden are not listed there, because the time of its next delivery shows them.
  */
 export function describeRequestedPause(pause: RequestedPause | undefined): {
   text: string;
@@ -48,6 +48,6 @@ export function describeRequestedPause(pause: RequestedPause | undefined): {
     return { text: `The app asks for a pause until ${time}`, quoted: [time] };
   }
   const seconds = Math.ceil(pause.seconds);
-  const quoted = seconds > limits.maxRequestedPauseSeconds ? [String(seconds)] : [];
+  const quoted = seconds > limits.maxHiddenSeconds ? [String(seconds)] : [];
   return { text: `The app asks for a pause of ${seconds} s`, quoted };
 }

@@ -42,6 +42,8 @@ export interface Entry extends Slot, ReceivedEvent {
   committedStamp: string | undefined;
   /** Set if it waits for another event, and Ops has answered with its earlier waits. See waits.ts. */
   wait: Wait | undefined;
+  /** Set if `RetryAfter` delays it, also if that delay is refused. See delays.ts. */
+  notBefore: string | undefined;
   /** The result of publishing. Set if it had a notification to publish. */
   published: Outcome | undefined;
 }
@@ -65,6 +67,7 @@ export function toEntry(received: ReceivedEvent): Entry {
     sentIn: undefined,
     committedStamp: undefined,
     wait: undefined,
+    notBefore: undefined,
     published: undefined,
   };
 }

@@ -103,12 +103,16 @@ export async function countWaits(entries: readonly Entry[], context: Context): P
     // This batch may have recorded the awaited event after this try. So an event whose wait has
     // just ended gets one more try.
     const getsLastTry = hasRecorded && reason !== "commit_unknown" && !event.wait?.wasOver;
-    event.outcome =
-      event.wait?.isOver && !getsLastTry
-        ? toRefused({ reason, detail, thrown })
-        : { ...createRetry(reason, detail), thrown };
+    if (event.wait?.isCutShort)
+      event.outcome = toRefused({ reason, detail: `${CUT_SHORT}. ${detail}`, thrown });
+    else if (event.wait?.isOver && !getsLastTry)
+      event.outcome = toRefused({ reason, detail, thrown });
+    else event.outcome = { ...createRetry(reason, detail), thrown };
   }
 }
+
+const CUT_SHORT =
+  "The wait has ended early, because SQS cannot keep the message for all of waitSeconds";
 
 function findWaitReason({ outcome, record }: Entry) {
   if (

@@ -22,7 +22,12 @@ export function buildEndOfBatch(
     const { outcome, eventId, eventType, facts, thrown, wait } = event;
     const record = byId.get(event.messageId);
     if (record && outcome.kind === "given-back" && isRetrying(event, record)) {
-      const { why: reason, dependency, error } = outcome;
+      const { why, dependency, error } = outcome;
+      // A skipped copy of a follow-up has only the outcome of the tried one.
+      const notBefore = event.notBefore ?? outcome.not_before;
+      // After an early delivery, the row keeps the reason and the error of the last attempt.
+      const isEarly = why === "delayed";
+      const reason = isEarly ? "load_failed" : why;
       // An event that waits on purpose gets its row even without room. The row counts its waits,
       // which would never end without it.
       if (isFifo(record) && wait === undefined && !hasRoom(record, reason)) continue;
@@ -38,6 +43,8 @@ export function buildEndOfBatch(
         facts,
         thrown,
         wait,
+        notBefore,
+        isEarly,
       });
     } else if (mayHaveRow(event)) finished.push(event);
   }

@@ -47,6 +47,10 @@ export interface Retry {
   /** Users' log queries depend on this name. */
   readonly kind: "given-back";
   readonly why: RetryReason;
+  /** Set if `RetryAfter` delays the event. ISO 8601. */
+  readonly not_before?: string;
+  /** The delivery came before `not_before`, so `why` is that of the last attempt. */
+  readonly isEarly?: true;
   readonly error?: string;
   readonly facts?: ErrorFacts | undefined;
   /** Set if Postgres is what is `unavailable`. */

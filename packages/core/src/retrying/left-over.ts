@@ -11,7 +11,7 @@ import { withErrorFacts } from "../upgrades/stored-errors.ts";
 
 export interface ExpiredRetry {
   readonly id: string;
-  /** The row counts how long its event has waited. */
+  /** The row counts how long its event has waited, or has a delay that has not ended. */
   readonly hasWaits: boolean;
 }
 
@@ -31,7 +31,7 @@ export async function listExpiredRetries(
   const query = new QueryCommand({
     ...shardQuery,
     ConsistentRead: false,
-    ProjectionExpression: "id, waits",
+    ProjectionExpression: "id, waits, not_before",
     FilterExpression: "expires_at < :before",
     ExpressionAttributeValues: {
       ...shardQuery.ExpressionAttributeValues,
@@ -41,7 +41,10 @@ export async function listExpiredRetries(
     ExclusiveStartKey: cursor === undefined ? undefined : toOpsKey({ ...shard, id: cursor }),
   });
   const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(query);
-  const rows = Items.map(({ id, waits }) => ({ id: id?.S ?? "", hasWaits: waits !== undefined }));
+  const rows = Items.map(({ id, waits, not_before }) => ({
+    id: id?.S ?? "",
+    hasWaits: waits !== undefined || (not_before?.S ?? "") > before,
+  }));
   return { rows, next_cursor: LastEvaluatedKey?.id?.S };
 }
 

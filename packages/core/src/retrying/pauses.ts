@@ -1,17 +1,18 @@
 // Sets the pause of failed messages, by changing their visibility: shorter for a quick retry, and longer
-// after `RetryAfter`.
+// after `RetryAfter` or during a long `NotYet`.
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { errorName } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
-import type { RequestedPause } from "../base/retry-after.ts";
-import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/time.ts";
+import type { Clock, Random, TimeLeft } from "../base/time.ts";
 import type { Warnings } from "../diagnostics/warnings.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
-import { type LazySqs, loadSqs, toQueueUrl } from "./client.ts";
+import { createCallSignal, hasTimeForCall, type LazySqs, loadSqs, toQueueUrl } from "./client.ts";
+import { findDelayObstacle } from "./delays.ts";
+import { computeSpreadEnd, outlastsUsualPauses, spreadReceives } from "./long-waits.ts";
 import { chooseQuickPauseSeconds, type RetryPolicy } from "./policy.ts";
-import { outlastsReceives, type QueueSettings, readQueueSettings } from "./queue-settings.ts";
+import { type QueueSettings, readQueueSettings } from "./queue-settings.ts";
 
 export interface Pausing {
   readonly sqs: LazySqs;
@@ -26,8 +27,16 @@ interface Failures {
   readonly receivedAt: number;
   /** The messages of one batch that SQS must deliver again, in their order. */
   readonly failed: readonly QueueRecord[];
-  /** One for each event that has thrown `RetryAfter`. A message can have several. */
-  readonly requests: readonly { readonly record: QueueRecord; readonly pause: RequestedPause }[];
+  /** One for each event that `RetryAfter` delays. A message can have several. */
+  readonly delays: readonly Until[];
+  /** One for each event that waits with `NotYet`. */
+  readonly waits: readonly Until[];
+}
+
+interface Until {
+  readonly record: QueueRecord;
+  /** Epoch milliseconds. */
+  readonly endsAt: number;
 }
 
 /** Times are epoch milliseconds. */
@@ -38,6 +47,10 @@ export interface Pauses {
   readonly policy: RetryPolicy;
   /** When SQS can deliver the message again. */
   nextAt(record: QueueRecord): number;
+  /** Whether a delay of `RetryAfter`, and not the usual backoff, decides when it is tried again. */
+  isDelayed(record: QueueRecord): boolean;
+  /** Until when the message's receives can be spread. Undefined if no wait has needed that. */
+  spreadEnd(record: QueueRecord): number | undefined;
 }
 
 interface Change {
@@ -45,60 +58,58 @@ interface Change {
   readonly seconds: number;
 }
 
-const TIMEOUT_MILLISECONDS = 2_000;
-/** The Lambda function needs this time to return its result. */
-const RESERVE_MILLISECONDS = 500;
-
 /**
  * Sets the pauses, and never throws. SQS delivers nothing of a FIFO group while one of its messages
  * is hidden. So all messages of a group get the same pause, and they are redelivered when the last
  * of them is visible.
  */
 export async function setPauses(
-  { receivedAt, failed, requests }: Failures,
+  { receivedAt, failed, delays, waits }: Failures,
   timeLeft: TimeLeft,
   pausing: Pausing,
 ): Promise<Pauses> {
   const { sqs, clock, random } = pausing;
-  const callTimeLeft = () => Math.min(timeLeft() - RESERVE_MILLISECONDS, TIMEOUT_MILLISECONDS);
-  const queueArn = requests[0]?.record.eventSourceARN;
-  // The queue's settings are read only if an event has thrown `RetryAfter`. Without them, no
-  // requested pause is set.
-  const queueSettings =
-    queueArn !== undefined && callTimeLeft() > 0
-      ? await readQueueSettings(queueArn, sqs, () => abortBefore(callTimeLeft, 0))
-      : undefined;
-  const policy = withSettings(pausing.retryPolicy, queueSettings);
+  const longWaits = waits.filter(({ record, endsAt }) =>
+    outlastsUsualPauses(record, endsAt, clock(), pausing.retryPolicy),
+  );
+  // The queue's settings are read only if a pause may be longer than usual. Without them, it is not.
+  const queueArn = (delays[0] ?? longWaits[0])?.record.eventSourceARN;
+  const settings =
+    queueArn === undefined ? undefined : await readQueueSettings(queueArn, sqs, timeLeft);
+  const policy = withSettings(pausing.retryPolicy, settings);
   const defaultReturnAt = receivedAt + policy.pauseSeconds * 1_000;
 
-  /** @returns undefined if the group keeps the queue's visibility timeout */
-  function choosePauseSeconds(group: readonly QueueRecord[]): number | undefined {
+  /** @returns `seconds` is undefined if the group keeps the queue's visibility timeout */
+  function choosePause(group: readonly QueueRecord[]) {
     const quickSeconds = chooseQuickPauseSeconds(
       group[0] ? receiveCount(group[0]) : 0,
       policy,
       random,
     );
-    if (queueSettings === undefined) return quickSeconds;
+    if (settings === undefined) return { seconds: quickSeconds, isDelayed: false };
     const now = clock();
-    const requestedSeconds = findLongestRequestSeconds(group, requests, now);
+    const isInGroup = ({ record }: Until) =>
+      group.some(({ messageId }) => messageId === record.messageId);
+    const delaySeconds = computeDelaySeconds(delays.filter(isInGroup), now, settings);
+    // The awaited event usually arrives within seconds, so a long wait keeps its quick retries.
+    const spreadWaits = quickSeconds === undefined ? longWaits.filter(isInGroup) : [];
+    const longest = spreadWaits
+      .map(({ record, endsAt }) => spreadReceives(record, endsAt, now, settings) ?? 0)
+      .reduce((a, b) => Math.max(a, b), delaySeconds);
     const usualSeconds = quickSeconds ?? Math.max(0, defaultReturnAt - now) / 1_000;
-    // After a longer pause, the message must still use up its receives before its retention ends.
-    // Otherwise SQS would delete it.
-    const isSafe = (record: QueueRecord) =>
-      outlastsReceives(record, now + requestedSeconds * 1_000, policy, queueSettings);
-    return requestedSeconds > usualSeconds && group.every(isSafe) ? requestedSeconds : quickSeconds;
+    return {
+      seconds: longest > usualSeconds ? Math.min(longest, limits.maxHiddenSeconds) : quickSeconds,
+      isDelayed: delaySeconds > usualSeconds,
+    };
   }
 
   const byGroup = Map.groupBy(failed, (record) => messageGroupOf(record) ?? record);
-  const groups = Array.from(byGroup.values(), (records) => ({
-    records,
-    seconds: choosePauseSeconds(records),
-  }));
+  const groups = Array.from(byGroup.values(), (records) => ({ records, ...choosePause(records) }));
   const changes = groups.flatMap(({ records, seconds }): Change[] =>
     seconds === undefined ? [] : records.map((record) => ({ record, seconds })),
   );
   const batches = inBatches(changes, { maxEntries: limits.queueBatchEntries });
-  const send = (batch: readonly Change[]) => changeVisibility(batch, callTimeLeft, pausing);
+  const send = (batch: readonly Change[]) => changeVisibility(batch, timeLeft, pausing);
   const appliedChanges = (await pMap(batches, send, { concurrency: limits.concurrency })).flat();
 
   const now = clock();
@@ -110,10 +121,20 @@ export async function setPauses(
     return records.map(({ messageId }) => [messageId, at] as const);
   });
   const returnsAt = new Map(returnTimes);
+  const toIds = (records: readonly QueueRecord[]) => records.map(({ messageId }) => messageId);
+  const delayedIds = new Set(
+    groups.flatMap(({ records, isDelayed }) => (isDelayed ? toIds(records) : [])),
+  );
+  const longWaitIds = new Set(toIds(longWaits.map(({ record }) => record)));
   return {
     now,
     policy,
     nextAt: ({ messageId }) => Math.max(now, returnsAt.get(messageId) ?? defaultReturnAt),
+    isDelayed: ({ messageId }) => delayedIds.has(messageId),
+    spreadEnd: (record) =>
+      settings && longWaitIds.has(record.messageId)
+        ? computeSpreadEnd(record, settings)
+        : undefined,
   };
 }
 
@@ -127,26 +148,28 @@ function withSettings(policy: RetryPolicy, queue: QueueSettings | undefined): Re
   return { isQuick: policy.isQuick, pauseSeconds, maxAttempts };
 }
 
-/** Whole seconds, rounded up and without jitter, so that no retry comes earlier than requested. */
-function findLongestRequestSeconds(
-  group: readonly QueueRecord[],
-  requests: Failures["requests"],
+/**
+ * The longest of the delays, rounded up and without jitter, so that the next delivery is not early.
+ * A delay that the queue cannot keep is left out. Its message is still here if its refusal could not
+ * be stored, and the next delivery tries that again.
+ */
+function computeDelaySeconds(
+  delays: readonly Until[],
   now: number,
+  settings: QueueSettings,
 ): number {
-  const longest = requests
-    .filter(({ record }) => group.some(({ messageId }) => messageId === record.messageId))
-    .map(({ pause }) => ("at" in pause ? (pause.at - now) / 1_000 : pause.seconds))
-    .reduce((a, b) => Math.max(a, b), 0);
-  return Math.min(Math.ceil(longest), limits.maxRequestedPauseSeconds);
+  return delays
+    .filter(({ record, endsAt }) => !findDelayObstacle(record, endsAt, now, settings))
+    .reduce((longest, { endsAt }) => Math.max(longest, Math.ceil((endsAt - now) / 1_000)), 0);
 }
 
 /** @returns the changes that SQS has made. SQS responds with 200 even if some have failed. */
 async function changeVisibility(
   changes: readonly Change[],
-  callTime: TimeLeft,
+  timeLeft: TimeLeft,
   { sqs, warn }: Pausing,
 ): Promise<Change[]> {
-  if (callTime() <= 0) return [];
+  if (!hasTimeForCall(timeLeft)) return [];
   try {
     const { client, commands } = await loadSqs(sqs);
     const command = new commands.ChangeMessageVisibilityBatchCommand({
@@ -158,7 +181,7 @@ async function changeVisibility(
       })),
     });
     const { Successful = [] } = await client.send(command, {
-      abortSignal: abortBefore(callTime, 0),
+      abortSignal: createCallSignal(timeLeft),
     });
     return changes.filter((_, index) => Successful.some(({ Id }) => Id === String(index)));
   } catch (error) {

@@ -12,6 +12,8 @@ export interface RetryPolicy {
   readonly maxAttempts: number;
   /** The function was not told its policy, so the queue may have other settings. */
   readonly isAssumed?: true;
+  /** For `todoke start --once`: a delivery runs the app's code also before `RetryAfter` allows it. */
+  readonly skipsDelays?: true;
 }
 
 /** The quick pauses after the first receive, the second, and so on. */

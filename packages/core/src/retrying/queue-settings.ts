@@ -3,9 +3,10 @@
 // because that makes it a dead letter.
 import { isJsonObject, parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
-import { type QueueRecord, receiveCount } from "../messages/message.ts";
-import { type LazySqs, loadSqs, toQueueUrl } from "./client.ts";
-import { type RetryPolicy, sumLaterPauseSeconds } from "./policy.ts";
+import type { TimeLeft } from "../base/time.ts";
+import type { QueueRecord } from "../messages/message.ts";
+import { isFifo } from "../messages/message-group.ts";
+import { createCallSignal, hasTimeForCall, type LazySqs, loadSqs, toQueueUrl } from "./client.ts";
 
 export interface QueueSettings {
   readonly visibilitySeconds: number;
@@ -23,15 +24,18 @@ export interface QueueSettings {
 export async function readQueueSettings(
   queueArn: string,
   sqs: LazySqs,
-  createAbortSignal: () => AbortSignal,
+  timeLeft: TimeLeft,
 ): Promise<QueueSettings | undefined> {
+  if (!hasTimeForCall(timeLeft)) return undefined;
   try {
     const { client, commands } = await loadSqs(sqs);
     const command = new commands.GetQueueAttributesCommand({
       QueueUrl: toQueueUrl(queueArn),
       AttributeNames: ["VisibilityTimeout", "MessageRetentionPeriod", "RedrivePolicy"],
     });
-    const { Attributes = {} } = await client.send(command, { abortSignal: createAbortSignal() });
+    const { Attributes = {} } = await client.send(command, {
+      abortSignal: createCallSignal(timeLeft),
+    });
     const visibilitySeconds = Number(Attributes.VisibilityTimeout);
     const retentionSeconds = Number(Attributes.MessageRetentionPeriod);
     if (Number.isNaN(visibilitySeconds + retentionSeconds)) return undefined;
@@ -52,22 +56,24 @@ export async function readQueueSettings(
 const USABLE_RETENTION = (limits.queueRetentionDays - 1) / limits.queueRetentionDays;
 
 /**
- * Whether the message uses up its receives before the retention ends. The later pauses count as
- * usual ones. That is enough, because each longer pause is checked again.
+ * The latest time at which a hidden message may return, so that it still uses up its receives before
+ * the retention ends. The later pauses count as usual ones. That is enough, because each longer
+ * pause is checked again.
  *
- * @param nextAt the end of this pause, in epoch milliseconds
+ * @param usedReceives how many receives it has had before it returns
+ * @returns epoch milliseconds
  */
-export function outlastsReceives(
+export function computeLatestReturn(
   record: QueueRecord,
-  nextAt: number,
-  policy: RetryPolicy,
-  { retentionSeconds, maxReceives }: QueueSettings,
-): boolean {
-  if (maxReceives === undefined) return false;
-  const laterPauseSeconds = sumLaterPauseSeconds(receiveCount(record), {
-    ...policy,
-    maxAttempts: maxReceives,
-  });
-  const ageSeconds = (nextAt - Number(record.attributes.SentTimestamp)) / 1_000;
-  return ageSeconds + laterPauseSeconds <= retentionSeconds * USABLE_RETENTION;
+  usedReceives: number,
+  { visibilitySeconds, retentionSeconds, maxReceives = Infinity }: QueueSettings,
+): number {
+  // In such a queue, no message uses up its receives, with or without a longer pause. Only the pause
+  // itself must then end in time.
+  const isNeverUsedUp = maxReceives * Math.max(1, visibilitySeconds) > retentionSeconds;
+  // On FIFO, the message holds back others. They can be just as old, and have all their receives.
+  const receivesLeft = isFifo(record) ? maxReceives : Math.max(0, maxReceives - usedReceives);
+  const laterPauseSeconds = isNeverUsedUp ? 0 : receivesLeft * visibilitySeconds;
+  const sentAt = Number(record.attributes.SentTimestamp);
+  return sentAt + Math.round(retentionSeconds * USABLE_RETENTION - laterPauseSeconds) * 1_000;
 }

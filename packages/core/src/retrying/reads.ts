@@ -38,6 +38,7 @@ const COLUMNS = [
   "last_at",
   "next_at",
   "paused_until",
+  "granted_until",
   "deadline",
   "expires_at",
 ] as const;

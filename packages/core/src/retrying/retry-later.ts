@@ -10,9 +10,10 @@ import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import type { RetryColumns, WaitColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
-import { type Pausing, setPauses } from "./pauses.ts";
-import { type RetryPolicy, sumLaterPauseSeconds } from "./policy.ts";
-import { isUntried, type RetryRows, type RetryUpdate } from "./rows.ts";
+import { computeNotBefore } from "./delays.ts";
+import { type Pauses, type Pausing, setPauses } from "./pauses.ts";
+import { sumLaterPauseSeconds } from "./policy.ts";
+import type { RetryRows, RetryUpdate } from "./rows.ts";
 
 /** An event that this delivery has not finished. */
 export interface RetryingEvent extends Pick<RetryColumns, "reason" | "dependency" | "error"> {
@@ -24,6 +25,10 @@ export interface RetryingEvent extends Pick<RetryColumns, "reason" | "dependency
   readonly wantedBy?: string | undefined;
   readonly facts?: ErrorFacts | undefined;
   readonly thrown?: Thrown | undefined;
+  /** Set if `RetryAfter` delays it. See delays.ts. */
+  readonly notBefore?: string | undefined;
+  /** This delivery came before `notBefore`, so it was no attempt. */
+  readonly isEarly?: boolean | undefined;
   /** Set if the consumer has counted a wait. `endsAt` is epoch milliseconds. */
   readonly wait?: { readonly columns: WaitColumns; readonly endsAt: number } | undefined;
 }
@@ -48,43 +53,45 @@ export interface Retrying extends Pausing {
  * batch makes no call.
  */
 export async function retryLater(
-  { receivedAt, failed, retrying, finishedRows }: EndOfBatch,
+  { receivedAt, failed, retrying: events, finishedRows }: EndOfBatch,
   timeLeft: TimeLeft,
   context: Retrying,
 ): Promise<void> {
   const { retryRows } = context;
+  const retrying = events.map((event) => {
+    const pause = event.reason === "handler_failed" && requestedPauseOf(event.thrown?.error);
+    return pause ? { ...event, notBefore: computeNotBefore(pause, context.clock()) } : event;
+  });
   const pauseAndSave = async () => {
-    const failures = { receivedAt, failed, requests: retrying.flatMap(findPauseRequest) };
+    const delays = retrying.flatMap(({ record, notBefore }) =>
+      notBefore === undefined ? [] : { record, endsAt: Date.parse(notBefore) },
+    );
+    const waits = retrying.flatMap(({ record, reason, wait }) =>
+      wait && reason === "not_yet" ? { record, endsAt: wait.endsAt } : [],
+    );
     // The pauses are set first, because a row must say when its event is really redelivered.
-    const { now, nextAt, policy } = await setPauses(failures, timeLeft, context);
-    const updates = retrying.map((event) => toUpdate(event, now, nextAt(event.record), policy));
+    const pauses = await setPauses({ receivedAt, failed, delays, waits }, timeLeft, context);
+    const updates = retrying.map((event) => toUpdate(event, pauses));
     await retryRows?.save(updates, timeLeft);
   };
   await Promise.all([pauseAndSave(), retryRows?.remove(finishedRows, timeLeft)]);
-}
-
-/**
- * The pause that the event's error asks for. An event that has thrown `RetryAfter` in `write` is a
- * dead letter. It can still be retried behind a failure of its message, and then it requests no
- * pause.
- */
-function findPauseRequest({ record, reason, thrown }: RetryingEvent) {
-  const pause = isUntried(reason) ? undefined : requestedPauseOf(thrown?.error);
-  return pause ? [{ record, pause }] : [];
 }
 
 const isAppFailure = (reason: RetryingEvent["reason"]): boolean =>
   reason === "load_failed" || reason === "handler_failed";
 
 function toUpdate(
-  { row, record, reason, thrown, wait, ...event }: RetryingEvent,
-  now: number,
-  nextAt: number,
-  policy: RetryPolicy,
+  { row, record, reason, thrown, wait, notBefore, ...event }: RetryingEvent,
+  { now, policy, ...pauses }: Pauses,
 ): RetryUpdate {
+  const nextAt = pauses.nextAt(record);
+  const attemptAt = Math.max(nextAt, notBefore === undefined ? 0 : Date.parse(notBefore));
   const attempts = receiveCount(record) || 1;
   const sentAt = Number(record.attributes.SentTimestamp);
-  const sqsGivesUpAt = nextAt + sumLaterPauseSeconds(attempts, policy) * 1_000;
+  const sqsGivesUpAt = Math.max(
+    attemptAt + sumLaterPauseSeconds(attempts, policy) * 1_000,
+    pauses.spreadEnd(record) ?? 0,
+  );
   const waitEndsSooner = wait?.columns.wait_reason === reason && wait.endsAt < sqsGivesUpAt;
   // The row expires this long after the next attempt is due, unless that attempt renews it. The
   // attempt can start late, and can run for the function's timeout, which is a sixth of the usual
@@ -92,7 +99,10 @@ function toUpdate(
   const graceSeconds = 60 + policy.pauseSeconds / 2;
   // The app has asked for a pause. The row says so even if the message gets only the usual pause:
   // from the fifth attempt on, that is longer than most requested pauses.
-  const isPaused = thrown?.error instanceof RetryAfter && isAppFailure(reason);
+  const isPaused =
+    isAppFailure(reason) && (notBefore !== undefined || thrown?.error instanceof RetryAfter);
+  // The rest of a delay can be shorter than the usual pause, and is still a part of that delay.
+  const isGranted = notBefore !== undefined && (event.isEarly || pauses.isDelayed(record));
   const columns = {
     message_id: record.messageId,
     event_id: event.eventId,
@@ -110,6 +120,8 @@ function toUpdate(
     last_at: isoTime(now),
     next_at: isoTime(nextAt),
     paused_until: isPaused ? isoTime(nextAt) : undefined,
+    not_before: notBefore,
+    granted_until: isGranted ? isoTime(attemptAt) : undefined,
     deadline: isoTime(waitEndsSooner ? Math.max(wait.endsAt, nextAt) : sqsGivesUpAt),
     expires_at: isoTime(nextAt + graceSeconds * 1_000),
     ...wait?.columns,

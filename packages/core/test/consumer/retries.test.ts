@@ -78,6 +78,7 @@ function startConsumer({
   events = [asked],
   clockAhead = (): number => 0,
   settings = {},
+  policy = {},
 } = {}) {
   const send = (command: never, options: never) => {
     const { name } = Object(command).constructor;
@@ -93,7 +94,7 @@ function startConsumer({
     clockAhead,
     clock: () => world.time.now,
     random: () => random,
-    retryPolicy: { isQuick, pauseSeconds: 200, maxAttempts: 1_000 },
+    retryPolicy: { isQuick, pauseSeconds: 200, maxAttempts: 1_000, ...policy },
     warn,
   });
   return async (...records: QueueRecord[]) => {
@@ -126,7 +127,7 @@ const deadLetters = async () =>
  */
 async function follow(deliver = startConsumer(), before: (seconds: number) => void = () => {}) {
   const seconds: number[] = [];
-  for (let receiveCount = 1; receiveCount < 40; receiveCount++) {
+  for (let receiveCount = 1; receiveCount <= 100; receiveCount++) {
     seconds.push((world.time.now - now) / 1_000);
     before(seconds.at(-1) ?? 0);
     changes = [];
@@ -334,6 +335,196 @@ describe("RetryAfter", () => {
     );
     expect([changes, send.mock.calls.length]).toEqual([["m-a 2"], 1]);
   });
+});
+
+describe("long delays and waits", () => {
+  const DAY = 86_400;
+  const settingsWith = (maxReceiveCount = 1_000) => ({
+    VisibilityTimeout: "200",
+    MessageRetentionPeriod: `${14 * DAY}`,
+    RedrivePolicy: JSON.stringify({ maxReceiveCount }),
+  });
+  /** The seconds at which `load` has run, by id. */
+  let loads: Record<string, number[]> = {};
+  beforeEach(() => {
+    loads = {};
+  });
+  const askOnce = (id: string, when: number | string) =>
+    plans.set(id, () => {
+      loads[id] = [...(loads[id] ?? []), (world.time.now - now) / 1_000];
+      if (loads[id].length === 1) throw new RetryAfter(when);
+    });
+  /** All its messages were sent at the start of the test. */
+  function start(options: Parameters<typeof startConsumer>[0] = {}, body?: object) {
+    const deliver = startConsumer({ settings: settingsWith(), ...options });
+    return (...records: QueueRecord[]) =>
+      deliver(
+        ...records.map((record) => ({
+          ...record,
+          ...(body && { body: JSON.stringify(body) }),
+          attributes: { ...record.attributes, SentTimestamp: `${now}` },
+        })),
+      );
+  }
+  const again = (id: string, options: RecordOptions = {}) =>
+    message(id, { receiveCount: 2, ...options });
+
+  test("a delay of a day hides the message three times, and load() runs only after it", async () => {
+    askOnce("a", DAY);
+    expect(await follow(start())).toEqual({
+      seconds: [0, 39_600, 79_200, DAY],
+      outcome: "recorded",
+    });
+    expect(loads).toEqual({ a: [0, DAY] });
+    expect(await retryRows()).toEqual([]);
+  });
+
+  test("an early delivery keeps the error in the row, and hides the message for the rest", async () => {
+    askOnce("a", 600);
+    await start()(message("a"));
+    world.time.now += 599_000;
+    expect(await start()(again("a"))).toEqual(["delayed"]);
+    expect(changes).toEqual(["m-a 600", "m-a 5"]);
+    expect(await retryRows()).toMatchObject([
+      {
+        reason: "load_failed",
+        error: expect.stringContaining("600 s"),
+        error_facts: { class: "RetryAfter" },
+        not_before: at(600),
+        granted_until: at(604),
+        paused_until: at(604),
+      },
+    ]);
+  });
+
+  test("the delay holds if SQS refuses to hide the message", async () => {
+    askOnce("a", 500);
+    const change = () => Promise.reject(new Error("InternalError"));
+    expect((await follow(start({ change }))).seconds).toEqual([0, 200, 400, 600]);
+    expect(loads).toEqual({ a: [0, 600] });
+  });
+
+  test("each event of a message has its own delay", async () => {
+    askOnce("a", DAY);
+    askOnce("b", 3_600);
+    await follow(start({}, ["a", "b"].map(bodyOf)));
+    expect(loads).toEqual({ a: [0, DAY], b: [0, 39_600] });
+  });
+
+  test("on FIFO, the rest of the group waits through an early delivery", async () => {
+    askOnce("a", DAY);
+    const group = { groupId: "g" };
+    await start()(message("a", group), message("b", group));
+    world.time.now += 39_600_000;
+    changes = [];
+    expect(await start()(again("a", group), again("b", group))).toEqual([
+      "delayed",
+      "behind_a_failure",
+    ]);
+    expect(changes).toEqual(["m-a 39600", "m-b 39600"]);
+  });
+
+  test("if its row cannot be read, the event is not tried, and keeps its delay", async () => {
+    askOnce("a", DAY);
+    await start()(message("a"));
+    const match = ({ parsed }: { parsed: object }) => JSON.stringify(parsed).includes("not_before");
+    world.faults.add({ operation: "BatchGetItem", match, fault: { kind: "refuse" } });
+    expect(await start()(again("a"))).toEqual(["unavailable"]);
+    world.faults.clear();
+    expect(await start()(again("a"))).toEqual(["delayed"]);
+    expect(loads).toEqual({ a: [0] });
+  });
+
+  test("a new message, such as a redrive, is tried at once, and the delayed one is then a duplicate", async () => {
+    askOnce("a", DAY);
+    await start()(message("a"));
+    expect(await start()(message("a", { messageId: "new" }))).toEqual(["recorded"]);
+    expect(await start()(again("a"))).toEqual(["skipped"]);
+    expect(await retryRows()).toEqual([]);
+  });
+
+  test("--once skips the delay", async () => {
+    askOnce("a", DAY);
+    const deliver = start({ policy: { skipsDelays: true } });
+    await deliver(message("a"));
+    expect(await deliver(again("a"))).toEqual(["recorded"]);
+  });
+
+  test.each([30 * DAY, "9".repeat(400), "Fri, 31 Dec 9999 23:59:59 GMT"])(
+    "a delay that SQS cannot keep is a dead letter at once (%#), and its group goes on",
+    async (when) => {
+      askOnce("a", when);
+      const group = { groupId: "g" };
+      expect(await start()(message("a", group), message("b", group))).toEqual([
+        "delay_too_long",
+        "behind_a_failure",
+      ]);
+      expect(await deadLetters()).toMatchObject([
+        {
+          detail: expect.stringMatching(
+            /SQS could delete .* Use a timer .* RetryAfter: .*retries.test.ts/,
+          ),
+        },
+      ]);
+      expect(await start()(again("b", group))).toEqual(["recorded"]);
+    },
+  );
+
+  test("if that dead letter cannot be stored, load() still does not run again", async () => {
+    askOnce("a", 30 * DAY);
+    world.faults.add({ operation: "TransactWriteItems", fault: { kind: "refuse" } });
+    expect(await start()(message("a"))).toEqual(["not_dead_lettered"]);
+    world.faults.clear();
+    expect(await start()(again("a"))).toEqual(["delay_too_long"]);
+    expect(loads).toEqual({ a: [0] });
+  });
+
+  test("an early delivery that has too few receives left is a dead letter", async () => {
+    askOnce("a", DAY);
+    await start()(message("a"));
+    expect(await start()(again("a", { receiveCount: 998 }))).toEqual(["delay_too_long"]);
+    expect(await deadLetters()).toMatchObject([
+      { detail: expect.stringContaining("too few receives") },
+    ]);
+    expect(loads).toEqual({ a: [0] });
+  });
+
+  const with100Receives = () =>
+    start({ settings: settingsWith(100), policy: { maxAttempts: 100 } });
+
+  test("NotYet waits for days although its receives would last only hours", async () => {
+    plans.set("a", wait(5 * DAY));
+    const { seconds, outcome } = await follow(with100Receives());
+    expect([seconds.slice(0, 5), seconds.at(-1), outcome]).toEqual([
+      [0, 2, 7, 22, 67],
+      5 * DAY,
+      "not_yet",
+    ]);
+    expect(await deadLetters()).toMatchObject([
+      { detail: expect.stringMatching(/^… has no account/) },
+    ]);
+  });
+
+  test("the row of a long wait has the end of that wait as its deadline", async () => {
+    plans.set("a", wait(5 * DAY));
+    await start()(message("a"));
+    expect(await retryRows()).toMatchObject([{ next_at: at(2), deadline: at(5 * DAY) }]);
+  });
+
+  test.each([30 * DAY, Infinity, Number.NaN])(
+    "NotYet for %d s waits as long as SQS can, and its dead letter says so",
+    async (waitSeconds) => {
+      plans.set("a", wait(waitSeconds));
+      const { seconds } = await follow(with100Receives());
+      expect(seconds.at(-1)).toBe(13 * DAY - 400);
+      expect(await deadLetters()).toMatchObject([
+        {
+          reason: "not_yet",
+          detail: expect.stringMatching(/SQS cannot keep the message .* has no account/),
+        },
+      ]);
+    },
+  );
 });
 
 test("load() gets the receive count as attempt, and write() and notify() do not", async () => {

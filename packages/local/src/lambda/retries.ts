@@ -22,6 +22,7 @@ export const buildConsumerRetries = (component: Component, pauses: Pauses): Retr
   isQuick: pauses.quickRetries && (component.quickRetries ?? true),
   pauseSeconds: pauses.redeliverySeconds ?? limits.visibilitySeconds,
   maxAttempts: limits.maxReceives,
+  ...(!pauses.quickRetries && { skipsDelays: true }),
 });
 
 export function buildSubscriberRetries(
@@ -35,6 +36,7 @@ export function buildSubscriberRetries(
     isQuick: pauses.quickRetries && hasQuickRetries(options, component.quickRetries),
     pauseSeconds: pauses.redeliverySeconds ?? visibilitySeconds,
     maxAttempts,
+    ...(!pauses.quickRetries && { skipsDelays: true }),
   };
 }
 

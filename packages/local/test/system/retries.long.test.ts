@@ -27,7 +27,8 @@ test("a function gets the retries of a deploy, with the local pause", () => {
   expect(all(app, pauses)).toEqual(["true 1 1000", "true 1 200", "false 1 3"]);
   const plain = ["false 1 1000", "false 1 200", "false 1 3"];
   expect(all({ ...app, quickRetries: false }, pauses)).toEqual(plain);
-  expect(all(app, { ...pauses, quickRetries: false })).toEqual(plain);
+  // With --once, the functions also skip delays.
+  expect(all(app, { ...pauses, quickRetries: false })).toEqual(plain.map((text) => `${text} true`));
   expect(all(app, { ...pauses, redeliverySeconds: undefined })).toEqual([
     "true 200 1000",
     "true 5420 200",

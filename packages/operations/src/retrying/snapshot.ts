@@ -57,6 +57,7 @@ function withoutTexts(rows: readonly RetryRow[]): RetryRow[] {
     last_at: row.last_at,
     next_at: row.next_at,
     paused_until: row.paused_until,
+    ...(row.granted_until && { granted_until: row.granted_until }),
     deadline: row.deadline,
   }));
 }

@@ -62,6 +62,7 @@ export async function deliverAll(
   }));
   let time = now;
   const hidden = new Set<string>();
+  const dueTimes = new Map<string, number>();
   const inboxAfterEachBatch: (readonly Row[])[] = [];
   for (let delivery = 0; queue.length > 0; delivery++) {
     expect(delivery, "deliveries").toBeLessThan(60);
@@ -80,6 +81,7 @@ export async function deliverAll(
       batch,
       time + delivery,
       run.faults[delivery] ?? {},
+      dueTimes,
       onTransaction,
     );
     inboxAfterEachBatch.push(await world.aws.rows.all("ProcessedEvents"));
@@ -136,17 +138,22 @@ async function deliver(
   })[],
   time: number,
   faults: Faults,
+  /** By message and event: the end of each delay that was asked for in a delivery without faults. */
+  dueTimes: Map<string, number>,
   onTransaction: OnTransaction | undefined,
 ): Promise<readonly string[]> {
   const used = { loads: 0, sleep: 0 };
   const recordedIds = new Set<unknown>();
   const loadedDuplicates: string[] = [];
   const wrongAttempts: string[] = [];
+  const earlyLoads: string[] = [];
   const onLoad = (eventId: string, attempt?: number) => {
     used.loads += 1;
     if (recordedIds.has(eventId)) loadedDuplicates.push(eventId);
     const carriers = batch.filter(({ events }) => events.some(({ id }) => id === eventId));
     if (!carriers.some(({ receives }) => receives === attempt)) wrongAttempts.push(eventId);
+    if (carriers.every(({ id }) => time < (dueTimes.get(`${id} ${eventId}`) ?? 0)))
+      earlyLoads.push(eventId);
     const seconds = faults.retryAfter?.[eventId];
     if (seconds !== undefined) throw new RetryAfter(seconds);
   };
@@ -194,6 +201,7 @@ async function deliver(
   const eventCount = batch.flatMap(({ events }) => events).length;
   expect(loadedDuplicates, "events that were loaded after a copy was recorded").toEqual([]);
   expect(wrongAttempts, "events whose attempt is not their receive count").toEqual([]);
+  expect(earlyLoads, "events that were loaded before their delay had ended").toEqual([]);
   expect(used.loads, "loads").toBeLessThanOrEqual(LOADS_PER_EVENT * eventCount);
   expect(calls.count(), "calls").toBeLessThanOrEqual(CALLS_PER_EVENT * eventCount);
   const hasFaults =
@@ -201,6 +209,14 @@ async function deliver(
     faults.down?.length ||
     faults.transactions?.some(Boolean);
   if (!hasFaults) await checkRetryRows(aws, batch, result, time);
+  for (const { messageId, eventId = "", thrown } of hasFaults ? [] : result.events) {
+    // Each copy of an event in one message has its own delay.
+    const isOnlyCopy =
+      result.events.filter((one) => one.messageId === messageId && one.eventId === eventId)
+        .length === 1;
+    if (thrown?.error instanceof RetryAfter && isOnlyCopy)
+      dueTimes.set(`${messageId} ${eventId}`, time + (faults.retryAfter?.[eventId] ?? 0) * 1_000);
+  }
   return calls.hasCrashed() ? batch.map(({ id }) => id) : result.failedMessageIds;
 }
 
@@ -218,7 +234,7 @@ async function checkRetryRows(
     .map(({ message_id, event_id, reason }) => `${message_id} ${event_id} ${reason}`);
   const retrying = events.flatMap(({ messageId, eventId, outcome }) =>
     outcome.kind === "given-back" && outcome.why !== "behind_a_failure"
-      ? `${messageId} ${eventId} ${outcome.why}`
+      ? `${messageId} ${eventId} ${outcome.why === "delayed" ? "load_failed" : outcome.why}`
       : [],
   );
   expect(written.sort(), "retry rows").toEqual(retrying.sort());

@@ -92,7 +92,8 @@ async function cleanPage(
   const { rows, next_cursor } = await listExpiredRetries(kind, before, paging, context);
   // Rows also expire during a pause or an outage, while their messages are still in SQS. Two sorts
   // of row are then still needed. Without the row that counts its waits, an event would begin its
-  // wait again. Without a subscriber's row, an undelivered notification would lose its error.
+  // wait again, or be tried before its delay ends. Without a subscriber's row, an undelivered
+  // notification would lose its error.
   const mayBeNeeded = ({ hasWaits }: ExpiredRetry) => hasWaits || reader.key !== "consumer";
   const keepsNeeded = rows.some(mayBeNeeded) && (await hasMessages(reader, context));
   const unneeded = rows.filter((row) => !(keepsNeeded && mayBeNeeded(row)));

@@ -90,7 +90,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   not_yet: {
     title: "Waited too long",
     means:
-      "The definition threw `NotYet` until its waiting time was over (one hour by default). The error says what it waited for.",
+      "The definition threw `NotYet` until its waiting time was over (one hour by default), or until SQS could not keep it longer. The error says what it waited for.",
     action:
       "Check why that data is missing: its event may be a dead letter too. Redrive when the data is there, or discard this event.",
   },
@@ -137,6 +137,13 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
       "It is the 17th event of a chain in which each event has caused the next. That looks like a loop, so it was not recorded.",
     action:
       "If it is a loop, fix the sending subscriber, and discard the event. Otherwise redrive it, which starts the count again.",
+  },
+  delay_too_long: {
+    title: "Delay too long",
+    means:
+      "The app threw `RetryAfter` with a delay for which SQS cannot keep the message. The error says why.",
+    action:
+      "Ask for a shorter delay, or use a timer for it. A redrive tries the event at once, so redrive it when it is due.",
   },
   too_many_receives: {
     title: "Too many receives",

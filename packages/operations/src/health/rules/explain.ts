@@ -10,7 +10,7 @@ import { hasAskedForPause, isConflictOrOutOfTime } from "@todoke/core/retrying/r
 import type * as c from "../../contract.ts";
 import type { RetryRow } from "../../retrying/rows.ts";
 import type { JudgedQueue } from "./parts.ts";
-import { type FailedRetry, isOverdue, selectFailedRows } from "./retries.ts";
+import { type FailedRetry, isGrantedDelay, isOverdue, selectFailedRows } from "./retries.ts";
 
 /**
  * The severity of these failures. They need no action while the function makes progress and the
@@ -29,8 +29,9 @@ export function judgeFailuresIgnoringStall(
   failures: readonly FailedRetry[],
   queue: JudgedQueue,
 ): c.Cause["severity"] {
-  const areOverdue = failures.some((row) => isOverdue(row, queue.behindSeconds, queue.readAt));
-  return areOverdue || canExplainGrowth(failures, queue) || canExplainAge(failures, queue)
+  const late = failures.filter((row) => !isGrantedDelay(row));
+  const areOverdue = late.some((row) => isOverdue(row, queue.behindSeconds, queue.readAt));
+  return areOverdue || canExplainGrowth(late, queue) || canExplainAge(late, queue)
     ? "warning"
     : "info";
 }

@@ -4,8 +4,8 @@
 // each part, and what the rule cannot see.
 //
 // A "wait" is an event that waits on purpose. A "pause" is a delay that a handler asked for with
-// `RetryAfter`. The "backlog" is the unfinished work without the waits. Times are epoch
-// milliseconds.
+// `RetryAfter`. On a standard queue, a pause that is longer than the usual backoff counts as a wait.
+// The "backlog" is the unfinished work without the waits. Times are epoch milliseconds.
 //
 // The rule has two steps. `observeSample` adds a sample to the part's memory. It takes the waits
 // out of the backlog, and notes since when work has been stuck and whether the backlog grows.

@@ -32,13 +32,23 @@ export function selectWaitingRows(rows: readonly RetryRow[]): RetryRow[] {
   return withTheirGroups(waits, rows).filter((row) => row.failing_since === undefined);
 }
 
+/**
+ * Whether the event waits for a delay of `RetryAfter` that is longer than the usual backoff, and
+ * holds back no FIFO group. The app has chosen that time, so the event is not late.
+ */
+export const isGrantedDelay = (row: RetryRow): boolean =>
+  row.message_group_id === undefined &&
+  hasAskedForPause(row) &&
+  (row.granted_until ?? "") >= row.next_at;
+
 /** SQS counts messages, and one message can hold several events. */
 export const countRetryMessages = (rows: readonly RetryRow[]): number =>
   new Set(rows.map(({ message_id }) => message_id)).size;
 
 /**
  * Whether an attempt has failed after the event had already been failing for `behindSeconds`. A
- * pause counts while it lasts, because the next attempt can be 15 minutes away.
+ * pause counts while it lasts, because the next attempt can be hours away. But on a standard queue,
+ * the time starts again at the end of a granted delay.
  *
  * @param now epoch milliseconds
  */
@@ -46,7 +56,9 @@ export function isOverdue(row: FailedRetry, behindSeconds: number, now: number):
   const until = hasAskedForPause(row)
     ? Math.min(now, Date.parse(row.next_at))
     : Date.parse(row.last_at);
-  return until - Date.parse(row.failing_since) >= behindSeconds * 1_000;
+  const { failing_since, granted_until = "", message_group_id } = row;
+  const isForgiven = message_group_id === undefined && granted_until > failing_since;
+  return until - Date.parse(isForgiven ? granted_until : failing_since) >= behindSeconds * 1_000;
 }
 
 /** Since when some events have failed, and their last error. Times are ISO 8601. */

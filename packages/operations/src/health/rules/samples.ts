@@ -17,6 +17,7 @@ import type { Retries, RetryRow } from "../../retrying/rows.ts";
 import { computeAttemptLimit, type Limits, type Sample } from "./progress.ts";
 import {
   countRetryMessages,
+  isGrantedDelay,
   isOverdue,
   selectFailedRows,
   selectWaitingRows,
@@ -66,10 +67,13 @@ export function buildQueueSample(
   const held = new Set([...waits, ...withTheirGroups(currentPauses, rows)]);
   // A pause that has ended without another attempt does not show that the function runs.
   const failures = selectFailedRows(rows).filter((row) => !held.has(row) && !hasAskedForPause(row));
-  const heldByWaits = countHeld(waits, selectFailedRows(rows), queue, report, partLimits);
+  // A granted delay counts as a wait, so it is no backlog.
+  const onPurpose = new Set([...waits, ...currentPauses.filter(isGrantedDelay)]);
+  const otherFailures = selectFailedRows(rows).filter((row) => !onPurpose.has(row));
+  const heldByWaits = countHeld([...onPurpose], otherFailures, queue, report, partLimits);
   const heldInTotal = countHeld([...held], failures, queue, report, partLimits);
   // CloudWatch's age of the oldest message may be that of a wait, unless SQS leaves the wait out.
-  const isWaitInQueueAge = waits.some(
+  const isWaitInQueueAge = [...onPurpose].some(
     ({ attempts, first_at }) =>
       attempts < AGELESS_RECEIVES && now - Date.parse(first_at) > ATTEMPT_MILLISECONDS,
   );
