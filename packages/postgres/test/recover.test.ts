@@ -385,3 +385,48 @@ test("forgetting a subscriber's event does not repeat another component's event 
     ["invoice.paid", "refund"].flatMap((type) => ["a", "b", "c"].map((id) => `${type} ${id}`)),
   );
 });
+
+test("an unfinished notification whose commit is lost is listed, and its retry writes the rows once", async () => {
+  const inbox = table("FeesInbox");
+  const sql = { ...inbox, component: "shop/Invoices/subscribers", claimed: true };
+  const emails: string[] = [];
+  function publish(eventId: string, isMailUp: boolean) {
+    now += 1_000;
+    return handleNotification(
+      { eventId, eventType: "invoice.paid", subject: undefined, body: {} },
+      async (_, { once, idempotencyKey }) => {
+        await once(toPostgres(idempotencyKey));
+        if (!isMailUp) throw new Error("503");
+        emails.push(eventId);
+      },
+      () => 30_000,
+      { ...inbox, name: "fees", recorder: withSql(createRecorder(inbox), sql) },
+    );
+  }
+  const readItem = (id: string) => aws.rows.get("FeesInbox", { event_id: `fees/${id}` });
+  await send(["kept", "lost", "started"], { dynamoDb: true });
+  for (const id of ["kept", "lost"]) await publish(id, false);
+  await lose(["fees/lost"]);
+  // A process was killed in its transaction.
+  const started = { event_type: "invoice.paid", held_until: 1, attempts: 1, sql_call: 1 };
+  await aws.rows.put("FeesInbox", { event_id: "fees/started", ...started });
+
+  const names = { SUBSCRIBER: "fees", SUBSCRIBER_INBOX: "FeesInbox" };
+  expect(await run(step("find subscriber"), names)).toBe(
+    "0: 1 in both databases, 1 lost, 0 unsure",
+  );
+  expect(listed("subscriber.jsonl")).toMatchObject([{ event_id: "lost", unfinished: true }]);
+  const { sql_committed, ...rest } = (await readItem("lost")) ?? {};
+  const forget = FORGET.replace("lost", "subscriber");
+  for (const _ of [1, 2]) expect(await run(forget)).toBe("0: 1 forgotten, 0 applied");
+  expect([sql_committed, await readItem("lost")]).toEqual([true, rest]);
+
+  for (const id of ["kept", "lost", "started"]) await publish(id, true);
+  expect(await run(CHECK.replace("lost", "subscriber"))).toBe("0: 1 applied");
+  expect(await rows()).toEqual(["fees/kept", "fees/lost", "fees/started"]);
+  expect(emails).toEqual(["kept", "lost", "started"]);
+
+  // The list is older than this receipt, which therefore stays as it is.
+  await lose(["fees/lost"]);
+  expect(await run(forget)).toMatch(/^1: changed\tlost/);
+});

@@ -64,7 +64,8 @@ export function replaceRemembered(
  *
  * An attempt that is running has read the old list, and could write it back or empty it. Each of
  * its writes checks that the column `claim` still has its id. So this removes that column, and
- * those writes fail. `claimed_until` stays, so no other attempt starts beside it.
+ * those writes fail. The lease stays, so no other attempt starts beside it. So do the marks of
+ * committed rows.
  */
 export function replaceRefusals(
   table: string,
@@ -101,6 +102,24 @@ export function forgetHandled(table: string, key: string, doneAt: number): Trans
       UpdateExpression: "SET claimed_until = :released REMOVE done_at, reopened_at",
       ConditionExpression: "done_at = :done_at OR claimed_until = :released",
       ExpressionAttributeValues: { ":done_at": { N: String(doneAt) }, ":released": { N: "0" } },
+    },
+  };
+}
+
+/**
+ * For an unfinished notification whose commit Postgres has lost: removes the mark that the commit is
+ * known. The rest of the claim stays, because an attempt may be running. The next attempt asks
+ * Postgres, finds no receipt, and writes the rows again.
+ *
+ * It fails if the notification is finished, or no longer has a transaction in Postgres.
+ */
+export function forgetSqlCommit(table: string, key: string): TransactWriteItem {
+  return {
+    Update: {
+      TableName: table,
+      Key: { event_id: { S: key } },
+      UpdateExpression: "REMOVE sql_committed",
+      ConditionExpression: "attribute_exists(sql_call)",
     },
   };
 }

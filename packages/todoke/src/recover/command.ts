@@ -26,7 +26,8 @@ It needs AWS credentials, AWS_REGION, DATABASE_URL and the package pg.
 Find events that a restored inbox has lost. The steps are in docs/rollback.md.
 It needs AWS credentials and AWS_REGION, and changes nothing.
 
-  todoke recover missing OLD RESTORED  print the ids that only the table OLD has a receipt for
+  todoke recover missing OLD RESTORED  print the ids that only the table OLD has a receipt or
+                                       committed rows for
 `;
 
 const FIND_FLAGS = {

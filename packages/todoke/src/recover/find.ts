@@ -36,7 +36,10 @@ export interface LostEventReport {
   readonly uncheckedTypes: readonly string[];
 }
 
-type Recorded = Pick<LostEvent, "event_id" | "event_type" | "recorded_at" | "subscriber" | "key">;
+type Recorded = Pick<
+  LostEvent,
+  "event_id" | "event_type" | "recorded_at" | "subscriber" | "key" | "unfinished"
+>;
 
 const timeOf = ({ recorded_at }: Recorded): number => Date.parse(recorded_at);
 
@@ -71,6 +74,8 @@ export async function findLost(search: Search): Promise<LostEventReport> {
       seenTypes.add(type);
       if (applied.has(event)) {
         confirmed += 1;
+        // The time of its commit is not stored.
+        if (event.unfinished) continue;
         const { first = time, last = time } = periods.get(type) ?? {};
         periods.set(type, { first: Math.min(first, time), last: Math.max(last, time) });
       } else if (searchedTypes.has(type)) missing.push({ ...event, table, component });
@@ -129,6 +134,8 @@ export async function queryAppliedEvents(
 
 /** @returns why the event may have been applied after all, or undefined if its loss is certain */
 function findUnsureReason(event: Recorded, row?: InboxRow, period?: Period): LostEvent["unsure"] {
+  // Its claim says that Postgres has confirmed the commit. And forgetting it cannot double a row.
+  if (event.unfinished) return undefined;
   // Outside the period, the type may have used another database or component name.
   if (period === undefined || timeOf(event) < period.first) return "before_first";
   if (timeOf(event) > period.last) return "after_last";
@@ -168,8 +175,9 @@ async function findRowsWithoutReceipt(items: readonly Item[], search: Search): P
 }
 
 /**
- * If the search is for a subscriber, keeps only the events that it has finished. The types come
- * from the consumer's receipts, because the subscriber's may have none.
+ * If the search is for a subscriber, keeps only the events that it has finished, or whose commit
+ * Postgres has confirmed. A transaction that has only started is no loss: it may have been rolled
+ * back. The types come from the consumer's receipts, because the subscriber's may have none.
  */
 async function keepHandledEvents(
   events: readonly Recorded[],
@@ -179,14 +187,15 @@ async function keepHandledEvents(
   if (subscriber === undefined) return events;
   const listKeys = ({ event_id: eventId, event_type: eventType }: Recorded) =>
     buildSubscriberKeys(subscriber.name, { eventId, eventType });
-  const receipts = await fetchItems(subscriber.inbox, events.flatMap(listKeys), search);
+  const items = await fetchItems(subscriber.inbox, events.flatMap(listKeys), search);
   return events.flatMap((event) =>
-    listKeys(event).flatMap((key, index) => {
-      const receipt = receipts.get(key);
-      if (!receipt?.done_at || !isOfType(receipt, event.event_type)) return [];
-      const recorded_at = isoTime(Number(receipt.done_at.N));
+    listKeys(event).flatMap((key, index): Recorded | [] => {
+      const item = items.get(key);
+      if (item === undefined || !isOfType(item, event.event_type)) return [];
       // Only the second key, which has the type added, must be stored.
-      return { ...event, subscriber: subscriber.name, recorded_at, ...(index > 0 && { key }) };
+      const handled = { ...event, subscriber: subscriber.name, ...(index > 0 && { key }) };
+      if (item.done_at) return { ...handled, recorded_at: isoTime(Number(item.done_at.N)) };
+      return item.sql_committed ? { ...handled, unfinished: true } : [];
     }),
   );
 }

@@ -1,16 +1,18 @@
 import {
   type DynamoDBClient,
   TransactionCanceledException,
+  type TransactWriteItem,
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
 import { forgetEvent } from "@todoke/core/inbox/changes";
-import { forgetHandled } from "@todoke/core/inbox/subscriber-items";
+import { forgetHandled, forgetSqlCommit } from "@todoke/core/inbox/subscriber-items";
 import { type LostEvent, toInboxKey } from "./list.ts";
 
 /**
  * For `todoke recover forget`: deletes the receipt and inbox row of an event that Postgres has
  * lost, so that the event is no duplicate when it is sent again. If a subscriber has lost it, only
- * that subscriber's receipt changes: it becomes a released claim. It can be repeated.
+ * that subscriber's receipt changes: it becomes a released claim. An unfinished notification has
+ * no receipt, and only stops saying that its rows are committed. It can be repeated.
  *
  * Receipt and inbox row go in one transaction. Otherwise the sweeper could write the receipt again
  * from the row, or a kill could leave the event looking expired.
@@ -22,13 +24,8 @@ export async function forgetLostEvent(
   event: LostEvent,
   dynamodb: DynamoDBClient,
 ): Promise<"forgotten" | "changed" | "pending"> {
-  const { table, event_id, recorded_at } = event;
-  const TransactItems =
-    event.subscriber === undefined
-      ? forgetEvent({ ProcessedEvents: table }, event_id, recorded_at)
-      : [forgetHandled(table, toInboxKey(event), Date.parse(recorded_at))];
   try {
-    await dynamodb.send(new TransactWriteItemsCommand({ TransactItems }));
+    await dynamodb.send(new TransactWriteItemsCommand({ TransactItems: buildWrites(event) }));
     return "forgotten";
   } catch (error) {
     if (!(error instanceof TransactionCanceledException)) throw error;
@@ -37,4 +34,14 @@ export async function forgetLostEvent(
     if (row?.Code === "ConditionalCheckFailed") return "pending";
     throw error;
   }
+}
+
+function buildWrites(event: LostEvent): TransactWriteItem[] {
+  const { table, event_id, recorded_at, subscriber, unfinished } = event;
+  if (subscriber === undefined)
+    return forgetEvent({ ProcessedEvents: table }, event_id, recorded_at);
+  const key = toInboxKey(event);
+  return [
+    unfinished ? forgetSqlCommit(table, key) : forgetHandled(table, key, Date.parse(recorded_at)),
+  ];
 }

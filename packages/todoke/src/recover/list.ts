@@ -21,6 +21,11 @@ const LostEvent = z.strictObject({
    */
   unsure: z.enum(["expired", "erased", "before_first", "after_last", "subscriber"]).optional(),
   subscriber: z.string().optional(),
+  /**
+   * The subscriber has committed the rows, but its handler has not finished. Its next attempt
+   * writes them again. `recorded_at` is then the time of the event.
+   */
+  unfinished: z.literal(true).optional(),
   /** In the subscriber's inbox, if it is not `SUBSCRIBER/EVENT_ID`. */
   key: z.string().optional(),
   /** The DynamoDB table that has the receipt. */

@@ -42,3 +42,26 @@ test("an event is missing if the restored inbox has neither its receipt nor its 
     markedCount: 0,
   });
 });
+
+test("a subscriber's notification is missing if the restored inbox shows less of its work", async () => {
+  const states = {
+    nothing: undefined,
+    claimed: { claimed_until: 0 },
+    started: { held_until: 1, sql_call: 1 },
+    sql: { held_until: 0, sql_call: 1, sql_committed: true },
+    rows: { held_until: 1, once_committed: true },
+    done: { done_at: 7 },
+  };
+  const pairs = Object.entries(states).flatMap(([before, restored]) =>
+    Object.entries(states).map(([after, old]) => ({ id: `${before} > ${after}`, restored, old })),
+  );
+  const toTable = (side: "old" | "restored") =>
+    pairs.flatMap((pair) => (pair[side] ? { event_id: `mail/${pair.id}`, ...pair[side] } : []));
+  const dynamodb = clientOf({ Old: toTable("old"), Restored: toTable("restored") });
+  expect((await findMissing(dynamodb, "Old", "Restored")).ids).toEqual([
+    ...["nothing > done", "claimed > done", "started > done", "sql > done", "rows > done"],
+    ...["nothing > started", "nothing > sql", "nothing > rows"],
+    ...["claimed > started", "claimed > sql", "claimed > rows"],
+    ...["started > sql", "started > rows"],
+  ]);
+});

@@ -9,21 +9,30 @@ import { scanItems } from "@todoke/core/dynamodb/pages";
 import { createReadOptions, findItems } from "@todoke/core/inbox/reads";
 import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import { parseSubscriberEventId } from "@todoke/core/subscriber/key";
+import { findStoredRows } from "@todoke/core/subscriber/stored-rows";
 import { UsageError } from "@todoke/local/base/usage-error";
 
-/** An item of an inbox that proves that its event was handled, so that a redelivery is a duplicate. */
+/**
+ * An item of an inbox that proves that its event was handled, so that a redelivery is a duplicate.
+ * Or it proves that a subscriber has written the event's rows, so that a redelivery skips those.
+ */
 interface Proof {
   /** Where the restored table can have a proof of the same event. */
   readonly keys: readonly string[];
   readonly eventId: string;
-  /** In epoch milliseconds. */
+  /** In epoch milliseconds. An unfinished notification has no time, and comes last. */
   readonly time: number;
+  /** Set if the subscriber's handler has not finished, and its rows are or may be committed. */
+  readonly unfinished?: "committed" | "maybe_committed";
   /** `todoke mark-applied` has stored this receipt, for an event that another program has applied. */
   readonly marked?: true | undefined;
 }
 
 export interface Missing {
-  /** The ids of the events that only the old table has a receipt or an inbox row for, oldest first. */
+  /**
+   * The ids of the events that only the old table has a receipt, an inbox row or committed rows for,
+   * oldest first.
+   */
   readonly ids: readonly string[];
   /**
    * How many ids that `todoke mark-applied` has marked are missing too. A resend would apply their
@@ -65,8 +74,9 @@ export async function findMissing(
       keys,
       createReadOptions(() => 60_000),
     );
-    const isProof = (key: string) => asProof(restoredItems.get(key) ?? {}) !== undefined;
-    missing.push(...proofs.filter((proof) => !proof.keys.some(isProof)));
+    const isRestored = (proof: Proof) =>
+      proof.keys.some((key) => provesAsMuch(asProof(restoredItems.get(key) ?? {}), proof));
+    missing.push(...proofs.filter((proof) => !isRestored(proof)));
   }
   const recorded = missing.filter(({ marked }) => !marked).sort((a, b) => a.time - b.time);
   const ids = [...new Set(recorded.map(({ eventId }) => eventId))];
@@ -74,9 +84,19 @@ export async function findMissing(
 }
 
 /**
- * @returns undefined for a subscriber's claim: the item of an event that it has begun and not
- * finished
+ * Committed rows do not replace a receipt: the rest of the handler has run only for the old table,
+ * and SQS has deleted the message. And a transaction that had only started may have been committed
+ * after the restored time.
  */
+function provesAsMuch(restored: Proof | undefined, old: Proof): boolean {
+  if (restored === undefined) return false;
+  if (restored.unfinished === undefined) return true;
+  return restored.unfinished === "committed"
+    ? old.unfinished !== undefined
+    : old.unfinished === "maybe_committed";
+}
+
+/** @returns undefined for a subscriber's claim that has written no rows */
 function asProof(item: Item): Proof | undefined {
   const key = item.event_id?.S ?? "";
   const time = Date.parse(item.recorded_at?.S ?? "") || 0;
@@ -86,9 +106,12 @@ function asProof(item: Item): Proof | undefined {
   }
   // An inbox row has no receipt if its transaction had no room for one.
   if (item.status !== undefined) return { keys: [receiptKey(key), key], eventId: key, time };
-  const doneAt = item.done_at?.N;
-  if (doneAt === undefined) return undefined;
-  return { keys: [key], eventId: parseSubscriberEventId(item), time: Number(doneAt) };
+  const ofSubscriber = { keys: [key], eventId: parseSubscriberEventId(item) };
+  if (item.done_at) return { ...ofSubscriber, time: Number(item.done_at.N) };
+  // Its message can be gone, for example if it was discarded. No retry would then write the rows
+  // that the restore has removed.
+  const unfinished = findStoredRows(item);
+  return unfinished && { ...ofSubscriber, time: Number.MAX_SAFE_INTEGER, unfinished };
 }
 
 async function fetchCreationTime(dynamodb: DynamoDBClient, TableName: string): Promise<number> {
