@@ -62,11 +62,18 @@ export function findEarlierNameObstacle(item: Item): NotReopened | undefined {
 }
 
 /**
+ * Erasing a refusal removes `claim`. If the fallback's rows are committed, `held_until` then still
+ * shows the delivery. Such an item must never get `claimed_until` again, because an earlier release
+ * would claim it, and write the rows a second time.
+ */
+const CLAIMED_COLUMNS = ["claim", "done_at", "held_until"];
+
+/**
  * Whether no delivery has claimed the item since it was reopened. A delivery sets `claim`, which
  * stays if the handler fails. If the handler succeeds, `done_at` takes its place.
  */
-export const waitsForRerun = ({ reopened_at, claim, done_at }: Item): boolean =>
-  reopened_at !== undefined && claim === undefined && done_at === undefined;
+export const waitsForRerun = (item: Item): boolean =>
+  item.reopened_at !== undefined && CLAIMED_COLUMNS.every((column) => item[column] === undefined);
 
 /**
  * One write removes `done_at` and `used_step`, and stores the job's id. The ids are a set: a job
@@ -89,7 +96,8 @@ export async function reopenReceipt(
   const mayReopen = `${USED_NO_STEP} AND done_at <= :by AND NOT ${isReopenedByJob}`;
   // The job may have crashed after this write, and before it sent the message. Its second try must
   // pass too.
-  const isReopenedAndUnclaimed = `${isReopenedByJob} AND attribute_not_exists(done_at) AND attribute_not_exists(claim)`;
+  const isUnclaimed = CLAIMED_COLUMNS.map((column) => `attribute_not_exists(${column})`);
+  const isReopenedAndUnclaimed = [isReopenedByJob, ...isUnclaimed].join(" AND ");
   const values = { ":job": jobId, ":jobs": new Set([jobId]), ":at": at, ":by": handledBy };
   const update = new UpdateItemCommand({
     TableName: tableName,

@@ -9,11 +9,17 @@
 // crashes, or that was stored without these columns, only adds to `attempts`. The two then differ,
 // and the answer is unknown.
 import type { Item } from "../dynamodb/attribute-value.ts";
+import { findStoredRows, STORED_ROWS_COLUMNS } from "./stored-rows.ts";
 
 export const usedSteps = ["none", "once", "remember", "unknown"] as const;
 export type UsedStep = (typeof usedSteps)[number];
 
-export const USED_STEP_COLUMNS = ["used_step", "attempts", "plain_attempts"];
+export const USED_STEP_COLUMNS = [
+  "used_step",
+  "attempts",
+  "plain_attempts",
+  ...STORED_ROWS_COLUMNS,
+];
 
 /**
  * Part of a condition, which needs the value `:none`. It is true if {@link findUsedStep} returns
@@ -33,13 +39,13 @@ export function findUsedStep(receipt: Item): UsedStep {
 }
 
 /**
- * What the item's ended attempts have called. A stored refusal also shows a `once`, and a stored
- * result a `remember`.
+ * What the item's ended attempts have called. A stored refusal or committed rows also show a `once`,
+ * and a stored result a `remember`.
  *
  * @param attempts how many have ended. NaN for an item of a version that did not count them.
  */
 export function findStepUsedBefore(item: Item, attempts: number): UsedStep {
-  if (item.used_step?.S === "once" || item.refusals) return "once";
+  if (item.used_step?.S === "once" || item.refusals || findStoredRows(item)) return "once";
   if (item.used_step?.S === "remember" || item.remembered) return "remember";
   return Number(item.plain_attempts?.N ?? 0) === attempts ? "none" : "unknown";
 }
