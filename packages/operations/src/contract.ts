@@ -5,6 +5,7 @@ export type { KnownReason, OwnTextReason, UndeliveredReason } from "@todoke/core
 export type { LostWorkCode } from "@todoke/core/diagnostics/warning-table";
 export * from "./contract/activity.ts";
 export * from "./contract/chain.ts";
+export * from "./contract/committed-rows.ts";
 export * from "./contract/common.ts";
 export * from "./contract/dead-letters.ts";
 export * from "./contract/erasing.ts";

@@ -462,3 +462,19 @@ test("each subscriber's reopened notifications are checked, however many another
   const { rows } = await queryOpsRows(kinds.reopened, world.context);
   expect(rows.map(({ subscriber }) => subscriber)).toEqual(Array(26).fill("Busy"));
 });
+
+test("committed rows are no receipt: without a message, their notification is missed", async () => {
+  const mail = await deploy("Mail");
+  await lose("killed", "started", "finished");
+  const held = { ...PLACED, held_until: 1, attempts: 1 };
+  await world.rows.put(mail.inbox, { event_id: "mail/killed", ...held, once_committed: true });
+  await world.rows.put(mail.inbox, { event_id: "mail/started", ...held, sql_call: 1 });
+  await mail.handle("mail/finished");
+  await settle();
+  expect((await world.list("kind=undelivered")).toReversed()).toMatchObject([
+    { event_id: "killed", reason: "missed", stored_rows: "committed" },
+    { event_id: "started", reason: "missed", stored_rows: "maybe_committed" },
+  ]);
+  await sendAgain();
+  expect(await mail.takeIds()).toHaveLength(2);
+});

@@ -13,6 +13,7 @@ import { stateTones } from "../components/states.tsx";
 import { Id, Moment, WithCode } from "../components/values.tsx";
 import { Tick } from "../forms/fields.tsx";
 import { format, moment, t } from "../text/text.ts";
+import { CommittedRowsNote } from "./committed-rows.tsx";
 import { Guessed } from "./guessed.tsx";
 import { ListTable } from "./list-table.tsx";
 
@@ -198,6 +199,7 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
         <Show when={!isErrorShown() && !isMissed(props.letter)}>
           <p class="mono">{props.letter.detail}</p>
         </Show>
+        <CommittedRowsNote of={props.letter} />
       </td>
     </tr>
   );

@@ -6,6 +6,7 @@ import { Pill } from "../components/pill.tsx";
 import { StatePill } from "../components/states.tsx";
 import { EventLink, Id, Moment } from "../components/values.tsx";
 import { number, t } from "../text/text.ts";
+import { CommittedRowsNote } from "./committed-rows.tsx";
 import { EarlierAttemptAdvice } from "./dead-letter-table.tsx";
 import { ListTable } from "./list-table.tsx";
 
@@ -121,6 +122,7 @@ function Reason(props: { event: RetryingEvent; isErrorShown: boolean }): JSX.Ele
       <Show when={props.event.waits_for ?? (!props.isErrorShown && props.event.error)}>
         {(text) => <p class="mono">{text()}</p>}
       </Show>
+      <CommittedRowsNote of={props.event} />
       <EarlierAttemptAdvice of={props.event} />
       <Show when={props.event.holds_group}>
         <p>

@@ -1,5 +1,6 @@
 import { z } from "@hono/zod-openapi";
 import { usedSteps } from "@todoke/core/subscriber/used-step";
+import { CommittedRows } from "./committed-rows.ts";
 import { EventId, Instant, Whole } from "./common.ts";
 import { DeadLetter } from "./dead-letters.ts";
 import { Event, Receipt } from "./events.ts";
@@ -135,6 +136,7 @@ export const Delivery = z
       .describe(
         "With `handled`: whether the handler has called `once` or `remember`. Only with `none` can an admin run it again.",
       ),
+    ...CommittedRows.shape,
     message_id: PublicText.optional().describe("The id of the undelivered notification."),
     missed: z
       .boolean()

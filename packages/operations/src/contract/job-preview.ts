@@ -78,6 +78,12 @@ export const FormerSubscriber = z
         "`receipts`: it has handled these events. With the others, it may have. " +
           "`removed`: the subscriber is gone, has had the handler, and has run after these events. It has the `name` of its receipts here. `unreadable`: its inbox could not be read.",
       ),
+    unfinished: z
+      .literal(true)
+      .optional()
+      .describe(
+        "With `receipts`: the rows of its `once` are or may be committed, but its handler has not finished.",
+      ),
     count: Whole,
   })
   .openapi("FormerSubscriber");

@@ -1,5 +1,6 @@
 import { z } from "@hono/zod-openapi";
 import { isWait } from "@todoke/core/retrying/rows";
+import { CommittedRows } from "./committed-rows.ts";
 import { CountedAt, EventId, Instant, nextCursor, PageQuery, Time, Whole } from "./common.ts";
 import { ErrorFields, toClass, toFunctionAndClass } from "./error-facts.ts";
 import { markError, markPublic, PayloadText, PublicText, type Shorten } from "./visibility.ts";
@@ -64,6 +65,7 @@ export const RetryingEvent = z
       .optional()
       .describe("The last error. Viewers get only its class."),
     ...ErrorFields.shape,
+    ...CommittedRows.shape,
     waits_for: PayloadText.optional().describe("The text of `NotYet`. For operators."),
     attempts: Whole.describe("SQS's receives of the message."),
     first_at: Instant.describe("The first attempt that is known."),

@@ -14,6 +14,7 @@ import { type Caller, hasRole } from "../contract/caller.ts";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import { computeEventState, readRows } from "../events/events.ts";
+import { addCommittedRows, type SubscriberEvent } from "../lookup/committed-rows.ts";
 import { wasSentAgain } from "./receipts.ts";
 
 interface RecordedEvent {
@@ -46,7 +47,7 @@ export async function loadDeadLetterViews(
     rows.flatMap((row) => row.event_id ?? []),
     context,
   );
-  return rows.map((row) => {
+  const views = rows.map((row): c.DeadLetter & c.IdOrigin => {
     const { message_id, kind, status, group, reason, event_type, subscriber } = row;
     const { sent_at, failed_at, closed_at, receive_count, version } = row;
     const event = findEvent(row.event_id);
@@ -84,6 +85,14 @@ export async function loadDeadLetterViews(
       recorded: event && needsDecision ? compareWithRecorded(row, event) : undefined,
     };
   });
+  return addCommittedRows(views, toUnfinishedEvent, context);
+}
+
+/** A discarded notification is unfinished too, and its rows stay. */
+function toUnfinishedEvent(view: c.DeadLetter & c.IdOrigin): SubscriberEvent | undefined {
+  const { kind, status, subscriber, event_id, event_type, id_from_body } = view;
+  if (kind !== "undelivered" || status === "resolved" || id_from_body) return undefined;
+  return subscriber && event_id ? { subscriber, event_id, event_type } : undefined;
 }
 
 /** For an open dead letter whose event id is recorded. */

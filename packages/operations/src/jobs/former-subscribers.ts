@@ -5,6 +5,7 @@
 
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { listSubscriberReports } from "@todoke/core/ops/subscribers";
+import { findStoredRows, STORED_ROWS_COLUMNS } from "@todoke/core/subscriber/stored-rows";
 import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
 import { parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import type { OperationsContext } from "../base/context.ts";
@@ -70,11 +71,13 @@ const mayContinue = ({ inbox, report }: Deployed, earlier: ProgressColumns): boo
   report.names === undefined && parseStoredNames(earlier).some((stored) => stored.inbox === inbox);
 
 /** Each of these columns shows that the subscriber has handled the event. */
-const COLUMNS = ["done_at", "reopened_at"];
+const HANDLED_COLUMNS = ["done_at", "reopened_at"];
+const COLUMNS = [...HANDLED_COLUMNS, ...STORED_ROWS_COLUMNS];
 
 /**
  * Finds the events that a deployed subscriber has handled, and for which it now has no handler or
- * filters them out.
+ * filters them out. An unfinished one counts if its rows are committed, because another subscriber
+ * would write them again.
  */
 async function findFormerDeployed(
   rows: readonly RecordedEvent[],
@@ -94,14 +97,14 @@ async function findFormerDeployed(
   const findItem = await readSubscriberItems(events, { inbox, names }, COLUMNS, context).catch(
     () => undefined,
   );
-  const evidence = findItem ? "receipts" : "unreadable";
-  return events
-    .filter(
-      (event) =>
-        !findItem ||
-        names.some((name) => COLUMNS.some((column) => findItem(name, event)?.[column])),
-    )
-    .map(({ eventType: event_type }) => ({ subscriber, event_type, evidence }));
+  return events.flatMap((event): Former | [] => {
+    const former = { subscriber, event_type: event.eventType };
+    if (findItem === undefined) return { ...former, evidence: "unreadable" };
+    const items = names.map((name) => findItem(name, event) ?? {});
+    if (items.some(findStoredRows)) return { ...former, evidence: "receipts", unfinished: true };
+    const hasHandled = items.some((item) => HANDLED_COLUMNS.some((column) => item[column]));
+    return hasHandled ? { ...former, evidence: "receipts" } : [];
+  });
 }
 
 /**

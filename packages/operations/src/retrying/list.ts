@@ -25,7 +25,7 @@ import {
   readAllRetries,
   readFirstRetries,
 } from "./rows.ts";
-import { holdsGroup, toRetryingEvent } from "./view.ts";
+import { addRowsOfRetries, holdsGroup, toRetryingEvent } from "./view.ts";
 
 export interface RetryingFilter extends Omit<c.RetryingQuery, "text"> {
   /** One of them must be part of a text that the caller may search. */
@@ -202,10 +202,11 @@ async function readEvents(
     [id, holderId].map((rowId) => ({ reader: reader.key, id: rowId })),
   );
   const find = await findWholeRetryRows(wanted, context);
-  return matches.flatMap(({ reader, id, holderId }) => {
+  const events = matches.flatMap(({ reader, id, holderId }) => {
     const row = find(reader.key, id);
     if (row === undefined) return [];
     const behind_event_id = holderId && find(reader.key, holderId)?.event_id;
     return { ...toRetryingEvent(row, reader), behind_event_id };
   });
+  return addRowsOfRetries(events, context);
 }

@@ -8,7 +8,7 @@ import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { createConsumerReader, listSubscriberReaders } from "./readers.ts";
 import { isRetrying } from "./rows.ts";
-import { toRetryingEvent } from "./view.ts";
+import { addRowsOfRetries, toRetryingEvent } from "./view.ts";
 
 /**
  * Where one event is retrying, the consumer first. It reads an index, so the length of the list does
@@ -24,9 +24,10 @@ export async function readRetriesOfEvent(
     createConsumerReader(context),
     ...((await listSubscriberReaders(context)) ?? []),
   ];
-  return readers.flatMap((reader) =>
+  const events = readers.flatMap((reader) =>
     pickCurrentRetries(reader.key, items, context).map((row) => toRetryingEvent(row, reader)),
   );
+  return addRowsOfRetries(events, context);
 }
 
 /** The consumer's rows for one event. They can hold payload. */

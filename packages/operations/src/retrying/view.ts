@@ -1,7 +1,9 @@
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { Stored } from "@todoke/core/ops/table";
+import type { OperationsContext } from "../base/context.ts";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
+import { addCommittedRows } from "../lookup/committed-rows.ts";
 import type { Reader } from "./readers.ts";
 
 export function toRetryingEvent(row: Stored<RetryColumns>, reader: Reader): c.RetryingEvent {
@@ -27,6 +29,20 @@ export function toRetryingEvent(row: Stored<RetryColumns>, reader: Reader): c.Re
     message_group_id,
   };
 }
+
+/** Adds to the subscribers' events whether their rows are committed. */
+export const addRowsOfRetries = (
+  events: readonly c.RetryingEvent[],
+  context: OperationsContext,
+): Promise<c.RetryingEvent[]> =>
+  addCommittedRows(
+    events,
+    ({ reader, event_id, event_type }) => {
+      const subscriber = /^subscriber:(.+)/.exec(reader)?.[1];
+      return subscriber && event_id ? { subscriber, event_id, event_type } : undefined;
+    },
+    context,
+  );
 
 /** Whether the event holds back the later messages of its FIFO group. */
 export const holdsGroup = (row: {

@@ -10,11 +10,12 @@ import * as z from "zod";
 
 const folder = process.env.FOLDER ?? "";
 const attempts = new Map<string, number>();
+const isFixed = () => existsSync(join(folder, "fixed"));
 
 function failAsIdSays(name: string, eventId: string): void {
   const attempt = (attempts.get(eventId) ?? 0) + 1;
   attempts.set(eventId, attempt);
-  if (existsSync(join(folder, "fixed"))) return;
+  if (isFixed()) return;
   if (eventId.startsWith(`${name} gives up`)) throw new GiveUp("400 for Yamada");
   if (eventId === `${name} fails`) throw new RangeError("503 for Yamada");
   if (eventId === `${name} fails once` && attempt === 1) throw new RangeError("503 for Yamada");
@@ -54,5 +55,9 @@ export const mailer = createSubscriber({
     const Key = { order_id: eventId };
     const count = { UpdateExpression: "ADD mails :one", ExpressionAttributeValues: { ":one": 1 } };
     await once([{ Update: { TableName: "Orders", Key, ...count } }]);
+    if (eventId === "mailer calls once twice")
+      await once([{ Update: { TableName: "Orders", Key, ...count } }]);
+    if (eventId === "mailer exits after once" && !isFixed()) process.exit(1);
+    if (eventId === "mailer stops after once" && !isFixed()) throw new GiveUp("400 for Yamada");
   },
 });

@@ -96,8 +96,8 @@ export function Forecast(props: {
 function FormerSubscribers(props: { preview: Preview }): JSX.Element {
   const words = () => t().sendAgain;
   const lines = () =>
-    Map.groupBy(props.preview.formerSubscribers(), ({ evidence, subscriber }) =>
-      words().former[evidence](subscriber),
+    Map.groupBy(props.preview.formerSubscribers(), ({ evidence, unfinished, subscriber }) =>
+      words().former[unfinished ? "unfinished" : evidence](subscriber),
     );
   return (
     <Show when={lines().size > 0}>

@@ -12,6 +12,7 @@ import { CodeBlock, EventLink, Id, Moment } from "../../components/values.tsx";
 import { BackLink } from "../../layout/back-link.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { DeadLetterChain } from "../../rows/chain.tsx";
+import { CommittedRowsNote } from "../../rows/committed-rows.tsx";
 import {
   Advice,
   DeadLetterPill,
@@ -163,10 +164,11 @@ function Failure(props: { of: DeadLetterDetail }): JSX.Element {
       <Show when={!isMissed(props.of)}>
         <p class="mono">{props.of.detail}</p>
       </Show>
+      <CommittedRowsNote of={props.of} />
       <Show when={props.of.status === "open"}>
         <EarlierAttemptAdvice of={props.of} />
-        {/* The usual advice is to send it again. With an erased refusal, it can never finish. */}
-        <Show when={props.of.stored_refusal !== "erased"}>
+        {/* The usual advice is to send it again. In these two cases, it can never finish. */}
+        <Show when={props.of.stored_refusal !== "erased" && !props.of.once_repeated}>
           <Advice
             reason={props.of.reason}
             error_case={props.of.error_case}

@@ -26,6 +26,13 @@ export const words = {
     reasons,
     postgres: "Postgres is unavailable",
     transaction: "transaction() failed",
+    storedRows: {
+      committed: "The rows of `once()` are committed. A retry does not write them again.",
+      maybe_committed:
+        "The rows of `once()` may be committed. A retry writes them only if Postgres lacks them.",
+    },
+    onceRepeated:
+      "The handler has called `once()` twice, so it can never finish. Only the first call's rows are committed. Finish the work by hand, and discard the notification.",
     earlierAttempt: {
       refusal: {
         kept: "A refusal is stored. `once()` throws it in each attempt, also after “Send again”. If the handler has declined something, fix the later step that fails. If not, throw `NotYet` right after the refusal.",

@@ -20,6 +20,8 @@ export const words = {
       "If the handler has moved without a guard, its work is done twice, even with once().",
     former: {
       receipts: (name: string) => `${name} no longer has the handler, and has already handled:`,
+      unfinished: (name: string) =>
+        `${name} no longer has the handler. It has not finished these, but may have committed their rows:`,
       removed: (name: string) => `${name} was removed, and may have handled:`,
       unreadable: (name: string) =>
         `${name} has no handler now, and its inbox could not be read. It may have handled:`,

@@ -23,6 +23,13 @@ export const words: typeof english.words = {
     },
     postgres: "Postgres に接続できない",
     transaction: "transaction() が失敗",
+    storedRows: {
+      committed: "`once()` の書き込みはコミット済みです。再試行しても二重には書き込まれません。",
+      maybe_committed:
+        "`once()` の書き込みはコミット済みの可能性があります。再試行では、Postgres に未反映の場合のみ書き込みます。",
+    },
+    onceRepeated:
+      "ハンドラーが `once()` を 2 回呼び出したため、この通知の処理は完了できません。コミット済みなのは 1 回目の書き込みのみです。残りの処理は手作業で行い、通知を破棄してください。",
     earlierAttempt: {
       refusal: {
         kept: "書き込み拒否が保存されています。再送しても、`once()` は毎回同じエラーを投げます。ハンドラーが注文などをすでに断っている場合は、失敗している後続の処理を直してください。そうでなければ、拒否の直後に `NotYet` を投げてください。",

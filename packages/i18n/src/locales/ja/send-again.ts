@@ -22,6 +22,8 @@ export const words: typeof english.words = {
       "ガードなしでハンドラーを移動した場合は、once() の書き込みも含めて二重に処理されます。",
     former: {
       receipts: (name) => `${name}（現在はハンドラーなし）で処理済み：`,
+      unfinished: (name) =>
+        `${name}（現在はハンドラーなし）で未完了、書き込みはコミット済みの可能性あり：`,
       removed: (name) => `${name}（削除済み）で処理済みの可能性あり：`,
       unreadable: (name) =>
         `${name}（現在はハンドラーなし、インボックスの読み取りに失敗）で処理済みの可能性あり：`,
