@@ -7,10 +7,12 @@ import { confirm, open, says, textOf, unfoldProblems, updatesTo, useBrowser } fr
 const changing = createChangingApp({
   events:
     'event("paid", { write: writesLate }), event("created", { aliases: ["joined"] }), event("shipped")',
-  Mail: 'on: { joined: counts("Mail"), banned: fails, shipped: async ({ eventId }) => (eventId.startsWith("lost") ? [add(eventId)] : undefined) }',
+  Mail: `on: { joined: counts("Mail"), banned: fails, shipped: ({ eventId }) => {
+    if (eventId.startsWith("lost")) setTimeout(async () => fails(), 100);
+  } }`,
 });
 afterAll(changing.remove);
-useSystem({ app: changing.appWith({ Mail: {} }), sweepIntervalSeconds: 2 });
+useSystem({ app: changing.appWith({ Mail: {} }), concurrency: 1, sweepIntervalSeconds: 2 });
 useBrowser();
 
 const sendEvent = (type: string, id: string) => send([JSON.stringify({ type, data: { id } })]);
@@ -97,6 +99,15 @@ test("a mark closes the card, but not for a warning that arrives while its dialo
 
 test("a subscriber's card leads to exactly its events, and only lost work can be repeated", async () => {
   for (const id of ["lost/1", "healthy/1", "lost/2"]) await sendEvent("shipped", id);
+  // The work fails after its batch, so the next batch of that process saves the warning.
+  let later = 1;
+  const countWarnings = async () => {
+    await sendEvent("shipped", `healthy/${++later}`);
+    const { causes } = await act("GET", "/overview");
+    return causes.find(({ reason }: { reason?: string }) => reason === "handler_work_failed")
+      ?.count;
+  };
+  await expect.poll(countWarnings, { interval: 500 }).toBe(2);
   const page = await open("/", { width: 390 });
   const main = page.getByRole("main");
   const card = page.locator(".problem-card", { hasText: "Mail has lost work for shipped" });
@@ -119,8 +130,9 @@ test("a subscriber's card leads to exactly its events, and only lost work can be
   await says(main, "Mail handled it");
   expect(await textOf(main)).not.toContain("lost");
 
+  // No function gives this warning, but a stored row can have it.
   const overview = JSON.stringify(await act("GET", "/overview"));
-  const json = JSON.parse(overview.replace("handler_returned_writes", "follow_up_id_changed"));
+  const json = JSON.parse(overview.replace("handler_work_failed", "follow_up_id_changed"));
   await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
   await page.goto("/events?event_type=shipped&warning=follow_up_id_changed&subscriber=Mail");
   await says(main, /Mail has doubled work.*lost\/1/);

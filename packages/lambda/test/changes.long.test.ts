@@ -155,17 +155,14 @@ test("lost work is an alert without the event's id, and only a mark calls it fix
 });
 
 test("each mistake that loses or doubles work is a problem of its own", async () => {
-  const random = `async (_, { send }) => {
-    await send(event("granted"), { id: crypto.randomUUID() });
-    if (!(await import("node:fs")).existsSync(import.meta.filename + ".failed")) {
-      (await import("node:fs")).writeFileSync(import.meta.filename + ".failed", "");
-      fails();
-    }
+  const forgetsToAwait = `(_, { once }) => {
+    setImmediate(async () => fails());
+    return once([]);
   }`;
   const app = await start({
-    events: `event("invited"), event("granted"), event("paid", { write: writesLate }),
+    events: `event("invited"), event("paid", { write: writesLate }),
       event("refunded", { write: writesLate })`,
-    Mail: `on: { invited: ${random} }`,
+    Mail: `on: { invited: ${forgetsToAwait} }`,
   });
   for (const type of ["invited", "paid", "refunded"]) await app.send(type, type);
   const found = async () =>
@@ -174,7 +171,7 @@ test("each mistake that loses or doubles work is a problem of its own", async ()
         [subscriber, reason, event_types ?? []].flat().join(" "),
       )
       .sort();
-  const first = ["- late_write paid", "- late_write refunded", "Mail follow_up_id_changed invited"];
+  const first = ["- late_write paid", "- late_write refunded", "Mail handler_work_failed invited"];
   await expect.poll(found, PATIENCE).toEqual(first);
 });
 

@@ -69,24 +69,19 @@ const lostWork = async (role?: "viewer") =>
   (await world.get("/overview", role)).causes.filter(
     ({ code }: { code: string }) => code === "lost_work",
   );
-const callsTwice: On = async (_, { once }) => {
-  await once([]);
-  await once([]);
+/** The receipt is in the transaction of `once`, so the failure comes too late for a retry. */
+const forgetsToAwait: On = (_, { once }) => {
+  setImmediate(() => Promise.reject(new RangeError("No mailbox of Yamada or Suzuki")));
+  return once([]);
 };
 const write = { Put: { TableName: "MailInbox", Item: { event_id: "row" } } };
 
-test.each<[string, On]>([
-  ["once_repeated", callsTwice],
-  ["once_repeated", (_, { once }) => Promise.all([once([]), once([])])],
-  ["step_after_once", (_, { once, remember }) => once([]).then(() => remember(() => 1))],
-  ["handler_returned_writes", async () => [write]],
-  ["failed_after_once", (_, { once }) => once([]).then(() => Promise.reject(new Error("503")))],
-])("%s is one problem, with the function, the type and the event", async (reason, on) => {
-  expect(await start(on)("A")).toEqual({ batchItemFailures: [] });
+test("failed work is one problem, with the function, the type and the event", async () => {
+  expect(await start(forgetsToAwait)("A")).toEqual({ batchItemFailures: [] });
   expect(await lostWork()).toMatchObject([
     {
       severity: "warning",
-      reason,
+      reason: "handler_work_failed",
       subscriber: prefix,
       event_types: ["order.placed"],
       event_id: "A",
@@ -94,17 +89,28 @@ test.each<[string, On]>([
   ]);
 });
 
-test("a claim that another delivery has taken over is only logged", async () => {
-  const deliver = start(async (_, { once }) => {
-    await world.rows.put("MailInbox", { event_id: `${prefix}/A`, claim: "other" });
-    await once([]);
+test("a step that comes after the handler has returned is the same problem, although it is caught", async () => {
+  const [mayGoOn, late] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const deliver = start(async ({ eventId }, { once }) => {
+    if (eventId === "A") void mayGoOn.promise.then(() => once([])).catch(() => late.resolve());
   });
   await deliver("A");
-  expect(logged.join()).toContain('"warning_code":"once_taken_over"');
+  mayGoOn.resolve();
+  await late.promise;
+  await deliver("B");
+  const error = expect.stringContaining("once() was called after the handler had returned");
+  expect(await lostWork()).toMatchObject([
+    { reason: "handler_work_failed", event_ids: ["A"], error },
+  ]);
+});
+
+test("a failure after `once` is retried, and is no lost work", async () => {
+  const deliver = start((_, { once }) => once([]).then(() => Promise.reject(new Error("503"))));
+  expect((await deliver("A")).batchItemFailures).toHaveLength(1);
   expect(await lostWork()).toEqual([]);
 });
 
-test("a step that comes after the handler has failed is only logged", async () => {
+test("a step that comes after the handler has failed is no lost work", async () => {
   const [mayGoOn, late] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const deliver = start((_, { remember }) =>
     Promise.all([
@@ -116,21 +122,19 @@ test("a step that comes after the handler has failed is only logged", async () =
   mayGoOn.resolve();
   await late.promise;
   await deliver("B");
-  expect(logged.join()).toContain('"warning_code":"step_after_failure"');
   expect(await lostWork()).toEqual([]);
 });
 
 test("a viewer gets the warning's text, and only the class of the app's error", async () => {
-  const fails = () => Promise.reject(new RangeError("No mailbox of Yamada or Suzuki"));
-  await start((_, { once }) => once([]).then(fails))("A");
+  await start(forgetsToAwait)("A");
   const [[ofOperator], [ofViewer]] = [await lostWork(), await lostWork("viewer")];
   expect(ofOperator.error).toContain("No mailbox of … or Suzuki");
   expect(ofViewer).toEqual({ ...ofOperator, error: "RangeError" });
-  expect(ofViewer.warning).toMatch(/^The handler failed after once.* then call once\(\)\.$/);
+  expect(ofViewer.warning).toMatch(/^Work that the handler did not await .* catch its error\.$/);
 });
 
 test("each batch reports its warnings, and the range has every affected event", async () => {
-  const deliver = start(callsTwice);
+  const deliver = start(forgetsToAwait);
   const began = Date.now();
   const seen = async () => {
     const [{ event_id, count, recorded_from, failed_at }] = await lostWork();
@@ -147,7 +151,7 @@ test("each batch reports its warnings, and the range has every affected event", 
 });
 
 test("the range begins when its oldest event was recorded, however late that was sent", async () => {
-  const deliver = start(callsTwice);
+  const deliver = start(forgetsToAwait);
   async function hoursAfter(id: string, hours: number, attributes = {}) {
     const recorded_at = isoTime(Date.now() - hours * HOUR);
     await world.rows.put("ProcessedEvents", { event_id: receiptKey(id), recorded_at });
@@ -169,23 +173,27 @@ test("a problem that has begun without a count keeps its start, and gets no coun
   const at = isoTime(Date.now() - HOUR);
   const key = {
     kind: "subscriber or consumer warning",
-    id: `${prefix} once_repeated order.placed`,
+    id: `${prefix} handler_work_failed order.placed`,
   };
   const ttl = Math.floor((Date.parse(at) + 48 * HOUR) / 1_000);
   await world.rows.put("Ops", { ...key, first_at: at, last_at: at, ttl });
-  await start(callsTwice)("A");
+  await start(forgetsToAwait)("A");
   const [{ since, count, event_ids }] = await lostWork();
   expect([since, count, event_ids]).toEqual([at, undefined, undefined]);
 });
 
 const mark = (up_to: string, change = {}, as: "viewer" | "operator" = "operator") => {
-  const problem = { warning_code: "once_repeated", subscriber: prefix, event_type: "order.placed" };
+  const problem = {
+    warning_code: "handler_work_failed",
+    subscriber: prefix,
+    event_type: "order.placed",
+  };
   const body = { ...problem, up_to, reason: "Deployed", ...change };
   return world.ask("POST /lost-work/mark-fixed", { as, body });
 };
 
 test("a mark closes the problem, with one audit row, and a later warning begins anew", async () => {
-  const deliver = start(callsTwice);
+  const deliver = start(forgetsToAwait);
   await deliver("A");
   const [{ failed_at }] = await lostWork();
   const refused = [
@@ -203,7 +211,7 @@ test("a mark closes the problem, with one audit row, and a later warning begins 
   expect((await world.get("/activity")).items).toMatchObject([
     {
       action: "lost_work.mark_fixed",
-      target: `${prefix} order.placed once_repeated`,
+      target: `${prefix} order.placed handler_work_failed`,
       up_to: failed_at,
       reason: "Deployed",
     },
@@ -229,7 +237,7 @@ test.each([1, 2, 3])(
       for (const { reporter, unsaved } of processes.filter(() => random() < 0.2)) {
         passed.milliseconds += 1;
         const source = { type: "order.placed", eventId: String(Date.now()) };
-        reporter.beside(undefined)({ code: "once_repeated" }, source);
+        reporter.beside(undefined)({ code: "handler_work_failed", cause: "Error" }, source);
         unsaved.push(Date.now());
       }
       const saving = processes.filter(() => random() < 0.4);
@@ -254,7 +262,7 @@ test.each([1, 2, 3])(
 );
 
 test("the problem ends 30 days after its last warning, and a later one begins anew", async () => {
-  const deliver = start(callsTwice);
+  const deliver = start(forgetsToAwait);
   await deliver("A");
   passed.milliseconds += 62 * HOUR;
   await deliver("B");
@@ -269,9 +277,9 @@ test("the problem ends 30 days after its last warning, and a later one begins an
 });
 
 test("a row with a TTL of two days ends after one", async () => {
-  const deliver = start(callsTwice);
+  const deliver = start(forgetsToAwait);
   await deliver("A");
-  const row = (await world.rows.all("Ops")).find(({ code }) => code === "once_repeated");
+  const row = (await world.rows.all("Ops")).find(({ code }) => code === "handler_work_failed");
   await world.rows.put("Ops", { ...row, ttl: Math.floor((Date.now() + 48 * HOUR) / 1_000) });
   passed.milliseconds += 23 * HOUR;
   expect(await lostWork()).toHaveLength(1);
@@ -282,7 +290,7 @@ test("a row with a TTL of two days ends after one", async () => {
 });
 
 test("the problem lists its events only if it has all their ids", async () => {
-  const deliver = start(callsTwice);
+  const deliver = start(forgetsToAwait);
   await deliver("A");
   expect(await lostWork()).toMatchObject([{ event_ids: ["A"] }]);
   await deliver("B".repeat(201));
@@ -304,7 +312,7 @@ test("each event whose refusal is removed has its own line in the log, and no pr
 
 test("a failed report fails no event, and a later batch repeats it", async () => {
   vi.stubEnv("SST_RESOURCE_TodokeOps", JSON.stringify({ name: "LateOps" }));
-  const deliver = start(callsTwice);
+  const deliver = start(forgetsToAwait);
   expect(await deliver("A")).toEqual({ batchItemFailures: [] });
   const fields = { kind: "string", id: "string" } as const;
   const LateOps = { fields, primaryIndex: { hashKey: "kind", rangeKey: "id" } };
@@ -312,13 +320,13 @@ test("a failed report fails no event, and a later batch repeats it", async () =>
   passed.milliseconds += 5_000;
   await deliver("A");
   expect(await world.rows.all("LateOps")).toContainEqual(
-    expect.objectContaining({ code: "once_repeated", first_event_id: "A" }),
+    expect.objectContaining({ code: "handler_work_failed", first_event_id: "A" }),
   );
 });
 
 test("a subscriber without Ops only logs", async () => {
   vi.stubEnv("SST_RESOURCE_TodokeOps", "");
-  expect(await start(callsTwice)("A")).toEqual({ batchItemFailures: [] });
-  expect(logged.join()).toContain('"warning_code":"once_repeated"');
+  expect(await start(forgetsToAwait)("A")).toEqual({ batchItemFailures: [] });
+  expect(logged.join()).toContain('"warning_code":"handler_work_failed"');
   expect(await world.rows.all("Ops")).toEqual([]);
 });

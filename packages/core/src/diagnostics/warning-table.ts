@@ -50,9 +50,6 @@ const subscribers = {
   /** Logged when the function starts. See [Add a type](changing-events.md#add-a-type). */
   handler_not_in_types: () =>
     "This type has a handler, but it is not in the subscriber's types, so SNS does not deliver it. Add it to types in subscribe()",
-  /** It compares with the first 20 events that were sent. See [chains](subscribers.md#send-a-follow-up-event). */
-  follow_up_id_changed: ({ type }: Parts<"type">) =>
-    `A retry has sent ${type} with another id than before, so the consumer applies both. Build the id only from the notification and the result of remember()`,
   /** See [chains that Todoke cannot count](recipes/chains.md). */
   depth_unknown: () =>
     "This notification or an earlier one has no room for the depth of its chain, so Lambda may stop steady follow-ups as a loop. Return at most seven attributes from notify(), or five with a trace. If its size is near the limit, send less",
@@ -62,34 +59,10 @@ const subscribers = {
   /** A correct handler can do this too. See [Try refused rows again](configuration.md#try-refused-rows-again). */
   refusal_removed: () =>
     "The handler has acted on a refusal of once(), and its next attempt tries those rows again. If it has declined this event, check whether the rows were written too",
-  /** The rows are written. This is logged for each event. */
-  failed_after_once: ({ cause }: Parts<"cause">) =>
-    `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${cause}`,
-  /** The call throws. */
-  once_repeated: () =>
-    "once() was called a second time, and wrote nothing. Pass all writes to one call",
-  /** The call throws. */
-  once_taken_over: () =>
-    "once() wrote nothing, because another delivery took over. The notification is handled there",
-  /** The call throws. */
-  once_after_return: () =>
-    "once() was called after the handler had returned, and wrote nothing. Await it",
-  /** The call throws. */
-  once_inside_remember: () =>
-    "once() was called inside remember(), and wrote nothing. Call it afterwards",
-  /** For `remember` and `send`. The call throws. */
-  step_after_once: ({ name }: Parts<"name">) =>
-    `${name}() was called after once(), and did nothing. Call once() last`,
-  /** For `remember` and `send`. The call throws. */
-  step_after_return: ({ name }: Parts<"name">) =>
-    `${name}() was called after the handler had returned, and did nothing. Await it`,
-  /** For example in `Promise.all`, after its other call has failed. The call throws. */
-  step_after_failure: ({ name }: Parts<"name">) =>
-    `${name}() was called after the handler had failed, and did nothing. Nothing is lost by that`,
-  /** The notification is done, and is not retried. */
-  handler_returned_writes: () =>
-    "The handler returned writes, which are not run. Pass them to once()",
-  /** It failed after the handler had returned, so it causes no retry. An earlier failure does. */
+  /**
+   * It is known too late for a retry. It is also given for `once`, `send` or `remember` after the
+   * handler has returned. That call throws.
+   */
   handler_work_failed: ({ cause }: Parts<"cause">) =>
     `Work that the handler did not await has failed. Await it, or catch its error. ${cause}`,
 };
@@ -115,9 +88,6 @@ const retries = {
 const postgres = {
   unused_transaction: () =>
     "A transaction() was built but never ran, so it wrote nothing. Return it from write(), or pass it to once()",
-  /** In a handler that has not called `once`. It follows `unused_transaction`. */
-  transaction_awaited: () =>
-    "The handler awaited a transaction() and did not pass it to once(), so its rows are missing. Write await once(transaction(…))",
   /** See [`load` with Postgres](postgres.md#load-with-postgres). */
   sometimes_sql: () =>
     "write() returns a transaction() for some events and not for others. If that depends on loaded, a delivery after a crash can become a dead letter. Always return it, and decide inside it",
@@ -181,15 +151,7 @@ export const WARNING_TEXTS = {
  */
 const LOST_WORK_CODES = [
   "late_write",
-  "follow_up_id_changed",
-  "failed_after_once",
-  "once_repeated",
-  "once_after_return",
-  "step_after_once",
-  "step_after_return",
-  "handler_returned_writes",
   "handler_work_failed",
-  "transaction_awaited",
   "sql_late_query",
   "sql_nested_transaction",
 ] satisfies (keyof typeof WARNING_TEXTS)[];

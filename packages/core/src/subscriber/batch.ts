@@ -155,7 +155,7 @@ export function createBatchHandler(options: BatchContext) {
         await retryRows?.remove([toRecordRetryRow(record)], timeLeft);
       if (outcome.kind === "done" && outcome.warning && notification) {
         const { eventId, eventType: type } = notification;
-        lostWork?.noteUnlessExplained(outcome.warning, { type, eventId });
+        lostWork?.note(outcome.warning, { type, eventId });
       }
       return outcome;
     }

@@ -7,7 +7,7 @@ import { expect, test, vi } from "vitest";
 import { toOpsTable } from "../ops/table.ts";
 import { createLostWorkReporter } from "./lost-work.ts";
 
-test("a warning explains another of its event only in the same batch, and some are only logged", async () => {
+test("a warning that means no lost work, or is only logged, is not saved", async () => {
   const saved: unknown[] = [];
   const dynamodb = Object.assign(new DynamoDBClient(), {
     send: async ({ input }: UpdateItemCommand) =>
@@ -18,22 +18,16 @@ test("a warning explains another of its event only in the same batch, and some a
     "Mail",
   );
   const source = { type: "order.placed", eventId: "A" };
-  const failed = { code: "failed_after_once", cause: "Error" } as const;
+  const failed = { code: "handler_work_failed", cause: "Error" } as const;
 
-  reporter.beside(undefined)({ code: "once_repeated" }, source);
-  reporter.noteUnlessExplained(failed, source);
+  reporter.note({ ...failed, isOnlyLogged: true }, source);
+  reporter.note({ code: "unused_transaction" }, source);
   await reporter.save(() => 30_000);
-  expect(saved).toEqual(["once_repeated"]);
+  expect(saved).toEqual([]);
 
-  reporter.noteUnlessExplained(failed, source);
+  reporter.note(failed, source);
   await reporter.save(() => 30_000);
-  expect(saved).toEqual(["once_repeated", "failed_after_once"]);
-
-  const changed = { code: "follow_up_id_changed", type: "mail", isOnlyLogged: true } as const;
-  reporter.beside(undefined)(changed, source);
-  reporter.beside(undefined)({ code: "handler_work_failed", cause: "Error" }, source);
-  await reporter.save(() => 30_000);
-  expect(saved.slice(2)).toEqual(["handler_work_failed"]);
+  expect(saved).toEqual(["handler_work_failed"]);
 });
 
 test("a warning that meets an operator's mark is saved in the same batch", async () => {
@@ -41,7 +35,7 @@ test("a warning that meets an operator's mark is saved in the same batch", async
   const send = vi.fn().mockRejectedValueOnce(conflict).mockResolvedValue({});
   const dynamodb = Object.assign(new DynamoDBClient(), { send });
   const reporter = createLostWorkReporter({ ...toOpsTable(dynamodb, "Ops"), clock: () => 0 });
-  reporter.beside(undefined)({ code: "once_repeated" });
+  reporter.beside(undefined)({ code: "sql_late_query" });
   await reporter.save(() => 30_000);
   expect(send.mock.settledResults.map(({ type }) => type)).toEqual(["rejected", "fulfilled"]);
 });

@@ -111,13 +111,8 @@ export function createLostWorkReporter(table: OpsTable, subscriber?: string) {
         log?.(warning, source);
         note(warning, source);
       },
-    /**
-     * Notes a warning, unless its event has had another warning of lost work since the last `save`.
-     * The earlier warning can be the cause of this one, and one mistake needs only one alert.
-     */
-    noteUnlessExplained(warning: Warning, source: WarningSource): void {
-      if (!warned.has(source.eventId)) note(warning, source);
-    },
+    /** Notes a warning that is logged in another way. */
+    note,
     /**
      * Saves the noted warnings, and never throws. Warnings that are not saved wait for a later
      * batch.

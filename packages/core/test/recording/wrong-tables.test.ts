@@ -50,13 +50,11 @@ function inSubscriber(tableName: string, writes: readonly WriteInput[] = []) {
   );
 }
 
-test.each<[string, unknown, string]>([
+test.each([
   ["does not exist", "Inbx", "Check that the subscriber's inbox Inbx exists"],
   ["has another key", "Seats", "inbox Seats exists, is linked, and has only the key event_id"],
-  ["is missing", undefined, "option inbox is not a table's name"],
 ])("an inbox that %s is named", async (_, inbox, text) => {
-  // The cast stands for an app in JavaScript.
-  expect(await inSubscriber(inbox as string)).toEqual({
+  expect(await inSubscriber(inbox)).toEqual({
     kind: "given-back",
     why: "unavailable",
     error: expect.stringContaining(text),

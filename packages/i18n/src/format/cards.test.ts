@@ -296,6 +296,8 @@ test.each([en, ja])(
 test.each([
   ["handler_work_failed", "Mail has lost work"],
   ["follow_up_id_changed", "Mail has doubled work"],
+  ["failed_after_once", "Mail has lost work"],
+  ["subscriber_renamed", "Mail has doubled work"],
   ["of_a_later_version", "Mail has lost or doubled work"],
 ])("the title for %s is: %s", (reason, title) => {
   const times = { failed_at: at(0), deadline: at(1) };

@@ -13,11 +13,6 @@ const STORED_EFFECTS = {
   write_misspelled: "lost",
   subscriber_renamed: "doubled",
   handler_removed: "lost",
-} as const;
-
-const EFFECTS: Readonly<Record<string, Effect>> = {
-  ...STORED_EFFECTS,
-  late_write: "doubled",
   follow_up_id_changed: "doubled",
   failed_after_once: "lost",
   once_repeated: "lost",
@@ -25,8 +20,13 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
   step_after_once: "lost",
   step_after_return: "lost",
   handler_returned_writes: "lost",
-  handler_work_failed: "lost",
   transaction_awaited: "lost",
+} as const;
+
+const EFFECTS: Readonly<Record<string, Effect>> = {
+  ...STORED_EFFECTS,
+  late_write: "doubled",
+  handler_work_failed: "lost",
   sql_late_query: "lost",
   sql_nested_transaction: "lost",
 } satisfies Record<LostWorkCode, Effect>;

@@ -142,15 +142,12 @@ test("the check finds what was lost before the upgrade, and each is sent again o
 test("lost work keeps its count and its mark", async () => {
   await markFixed(fixed, { problem: "conflict" });
   await send(...named("coupon.asked", "coupon-3"));
-  const causes = await until(
-    "it has a new warning",
-    () => causesOf("lost_work"),
-    (found) => found.some(({ count }) => count === 3),
-  );
-  expect(causes).toHaveItems([
-    { subscriber: "Mail", count: 3, since: expected.warnings.step_after_once.since },
+  // A `send` after `once` works now, so it adds no warning.
+  await isHandled("coupon-3");
+  expect(await causesOf("lost_work")).toHaveItems([
+    { subscriber: "Mail", count: 2, since: expected.warnings.step_after_once.since },
   ]);
-  expect(await markFixed(expected.warnings.step_after_once)).toMatchObject({ still_open: true });
+  expect(await markFixed(expected.warnings.step_after_once)).toMatchObject({ still_open: false });
 });
 
 test("a mistake that was lost work is now a dead letter, and its mark stays closed", async () => {
@@ -160,7 +157,7 @@ test("a mistake that was lost work is now a dead letter, and its mark stays clos
     outcome: "dead-lettered",
     reason: "definition_failed",
   });
-  expect(await causesOf("lost_work")).toHaveItems([{ subscriber: "Mail" }]);
+  expect(await causesOf("lost_work")).toEqual([]);
 });
 
 test("a chain that was too long continues after a redrive", async () => {

@@ -98,7 +98,7 @@ test("a dead letter that names its failed write can be redriven, which closes it
   );
 });
 
-test("lost work stays after two days, gets no second alert, and continues its list of events", async () => {
+test("lost work stays after two days, gets no second alert, and keeps its list of events", async () => {
   await passMinutes(3 * 24 * 60);
   await afterSweeps("the sweeper has run", async () => {
     const { last_run } = await get("/sweeper");
@@ -107,10 +107,9 @@ test("lost work stays after two days, gets no second alert, and continues its li
   expect(await causesOf("lost_work")).toMatchObject([expected.lostWork]);
   expect(alertsNaming("coupon.asked")).toEqual([]);
   await send(...named("coupon.asked", "coupon-3"));
-  const [cause] = await until(
-    "it has a new warning",
-    () => causesOf("lost_work"),
-    ([found]) => found?.event_ids?.includes("coupon-3"),
-  );
-  expect(cause).toMatchObject({ count: 3, event_ids: ["coupon-1", "coupon-2", "coupon-3"] });
+  // A `send` after `once` works now, so it adds no warning.
+  await club.isHandled("coupon-3");
+  expect(await causesOf("lost_work")).toMatchObject([
+    { count: 2, event_ids: ["coupon-1", "coupon-2"] },
+  ]);
 });
