@@ -76,7 +76,7 @@ const retries = {
     `This machine's clock is about ${difference} AWS's. Under sst dev, that can make events wait. Set the clock`,
   /** See [`GiveUp`](retries.md#give-up). */
   give_up_failed: ({ cause }: Parts<"cause">) =>
-    `The handler threw GiveUp or has a mistake, but the notification could not be moved to the undelivered queue, so it is retried. ${cause}`,
+    `The handler threw GiveUp, has a mistake or asks for too long a delay, but the notification could not be moved to the undelivered queue, so it is retried. ${cause}`,
   /** No event is affected. See [`onError`](recipes/sentry.md). */
   on_error_failed: ({ cause }: Parts<"cause">) =>
     `onError failed, so an error may not have been reported: ${cause}`,

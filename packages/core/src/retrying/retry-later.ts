@@ -2,7 +2,7 @@
 // their pause, each retrying event gets its row, and the rows of finished events are removed.
 
 import type { ErrorFacts } from "../base/error-facts.ts";
-import { NotYet, RetryAfter, requestedPauseOf, type Thrown } from "../base/errors.ts";
+import { NotYet, RetryAfter, type Thrown } from "../base/errors.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import { readLabel } from "../messages/attributes.ts";
 import { findCausedByText } from "../messages/caused-by.ts";
@@ -10,7 +10,6 @@ import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import type { RetryColumns, WaitColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
-import { computeNotBefore } from "./delays.ts";
 import { type Pauses, type Pausing, setPauses } from "./pauses.ts";
 import { sumLaterPauseSeconds } from "./policy.ts";
 import type { RetryRows, RetryUpdate } from "./rows.ts";
@@ -53,15 +52,11 @@ export interface Retrying extends Pausing {
  * batch makes no call.
  */
 export async function retryLater(
-  { receivedAt, failed, retrying: events, finishedRows }: EndOfBatch,
+  { receivedAt, failed, retrying, finishedRows }: EndOfBatch,
   timeLeft: TimeLeft,
   context: Retrying,
 ): Promise<void> {
   const { retryRows } = context;
-  const retrying = events.map((event) => {
-    const pause = event.reason === "handler_failed" && requestedPauseOf(event.thrown?.error);
-    return pause ? { ...event, notBefore: computeNotBefore(pause, context.clock()) } : event;
-  });
   const pauseAndSave = async () => {
     const delays = retrying.flatMap(({ record, notBefore }) =>
       notBefore === undefined ? [] : { record, endsAt: Date.parse(notBefore) },

@@ -10,17 +10,20 @@ import pMap from "p-map";
 import { limits } from "../base/limits.ts";
 import type { InvocationTime, TimeLeft } from "../base/time.ts";
 import { type OnError, reportErrors } from "../diagnostics/on-error.ts";
+import { readLabel } from "../messages/attributes.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import { isResent } from "../messages/resent.ts";
 import { kinds } from "../ops/kinds.ts";
 import type { LazySqs } from "../retrying/client.ts";
+import { createDelayCheck } from "../retrying/delays.ts";
 import type { RetryPolicy } from "../retrying/policy.ts";
 import { type EndOfBatch, type RetryingEvent, retryLater } from "../retrying/retry-later.ts";
 import { createRetryRows, isWantedBy, toRetryRow } from "../retrying/rows.ts";
 import { createLostWorkReporter, type SentTimes } from "../telemetry/lost-work.ts";
 import { createProgressReporter } from "../telemetry/progress.ts";
 import { createNameCheck, type SubscriberName } from "../telemetry/subscriber-names.ts";
+import type { Delaying } from "./delay.ts";
 import { toDeliverySettings } from "./delivery.ts";
 import {
   type Dispatcher,
@@ -104,6 +107,7 @@ export function createBatchHandler(options: BatchContext) {
       isAssumed: true,
     };
     const retryContext = { ...context, retryPolicy, retryRows };
+    const checkDelay = createDelayCheck(retryContext, timeLeft);
     const deliveries = records.map((record) => toDelivery(record, context));
     lostWork?.beginBatch(collectSentTimes(deliveries));
     const progressRow = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
@@ -125,6 +129,10 @@ export function createBatchHandler(options: BatchContext) {
         messageId: record.messageId,
         attempt: receiveCount(record) || 1,
         depth,
+        // A message of `notificationEvent` has no receipt handle, and no queue that could hide it.
+        delaying: record.receiptHandle
+          ? { mode: chooseDelayMode(record, retryPolicy), check: (at) => checkDelay(record, at) }
+          : undefined,
         isRepeated: receiveCount(record) > 1 || isResent(record),
         hadHandler:
           ops && receiveCount(record) > 1
@@ -192,6 +200,12 @@ export function createBatchHandler(options: BatchContext) {
     ]);
     return end;
   };
+}
+
+/** A message with a label has been in the undelivered queue, and was moved back with SQS's own redrive. */
+function chooseDelayMode(record: QueueRecord, { skipsDelays }: RetryPolicy): Delaying["mode"] {
+  if (skipsDelays) return "skips";
+  return isResent(record) || readLabel(record.messageAttributes) ? "resent" : "waits";
 }
 
 /** A notification that an operator has sent again has a new time in SQS, but can be of any age. */
@@ -271,7 +285,10 @@ export function createEndOfBatch(
   const retrying = handled.flatMap((delivery): RetryingEvent | [] => {
     const { record, notification, outcome, wantedBy } = delivery;
     if (outcome.kind !== "given-back") return [];
-    const { why: reason, error, thrown } = outcome;
+    const { why, error, thrown } = outcome;
+    // After an early delivery, the row keeps the reason and the error of the last attempt.
+    const isEarly = why === "delayed";
+    const reason = isEarly ? "handler_failed" : why;
     const facts = "facts" in outcome ? outcome.facts : undefined;
     return {
       row: toRecordRetryRow(record),
@@ -285,6 +302,8 @@ export function createEndOfBatch(
       error: reason === "claimed" ? undefined : error,
       facts: outcome === CRASHED ? { case: "crashed" } : facts,
       thrown,
+      notBefore: "not_before" in outcome ? outcome.not_before : undefined,
+      isEarly,
     };
   });
   const finished = handled.filter(

@@ -6,6 +6,7 @@ import type { Clock } from "../base/time.ts";
 import { toWrite, type Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { isFailedCondition } from "../dynamodb/conditions.ts";
+import { DELAY_COLUMNS } from "./delay.ts";
 import {
   type FollowUps,
   mergeFollowUps,
@@ -37,6 +38,8 @@ interface ReleaseColumns {
   readonly remembered: string | undefined;
   readonly refusals: string | undefined;
   readonly waited: boolean | undefined;
+  /** See delay.ts. */
+  readonly not_before?: number | undefined;
 }
 
 /** The handler has finished, but DynamoDB has not confirmed the receipt. */
@@ -147,6 +150,7 @@ export class NotificationClaim {
     return this.#buildSet({ done_at: this.#lease.clock(), ...this.#buildStepColumns("receipt") }, [
       ...claim,
       ...forRetry,
+      ...DELAY_COLUMNS,
     ]);
   }
 

@@ -167,9 +167,10 @@ export async function trySubscriber<
       );
       // After any other result, the next delivery is a new message.
       attempt = result.kind === "given-back" ? attempt + 1 : 1;
-      outcome = "error" in result ? "failed" : result.kind;
+      const hasFailed = result.kind === "given-back" || result.kind === "given-up";
+      outcome = hasFailed ? "failed" : result.kind;
       givenUp = result.kind === "given-up";
-      if ("error" in result) errors.push(result.error);
+      if (hasFailed && result.error !== undefined) errors.push(result.error);
       if (result.kind === "done" && result.warning) warn(result.warning);
     }
     return {

@@ -161,7 +161,7 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   subscriber_gave_up: {
     title: "The subscriber gave up",
     means:
-      "The subscriber threw `GiveUp`, or Todoke found a mistake in its code. It is not retried automatically. The error says why.",
+      "The subscriber threw `GiveUp`, asked for a delay that SQS cannot keep, or has a mistake in its code. It is not retried automatically. The error says why.",
     action: "Fix the cause, then send it again. Discard it if it is not needed.",
   },
   missed: {

@@ -152,7 +152,7 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   subscriber_gave_up: {
     title: "サブスクライバーが処理を断念",
     means:
-      "サブスクライバーが `GiveUp` を投げたか、コードに誤りが見つかったため、自動では再送されません。理由はエラーに表示されます。",
+      "サブスクライバーが `GiveUp` を投げたか、SQS が保持できない長さの待機を指示したか、コードに誤りが見つかったため、自動では再送されません。理由はエラーに表示されます。",
     action: "原因を解消してから再送してください。不要なら破棄してください。",
   },
   missed: {
