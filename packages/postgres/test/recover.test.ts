@@ -15,6 +15,7 @@ import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
+import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
 import { block } from "@todoke/testing/manual";
 import { hasRealPostgres, startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
@@ -429,4 +430,49 @@ test("an unfinished notification whose commit is lost is listed, and its retry w
   // The list is older than this receipt, which therefore stays as it is.
   await lose(["fees/lost"]);
   expect(await run(forget)).toMatch(/^1: changed\tlost/);
+});
+
+test("after a restore, each unfinished notification has its rows once, and its email", async () => {
+  const emails: string[] = [];
+  /** @param suffix of the two tables that the subscriber uses */
+  function publish(eventId: string, suffix: string, isMailUp: boolean) {
+    now += 1_000;
+    const inbox = table(`FeesInbox${suffix}`);
+    const Update = {
+      TableName: `Fees${suffix}`,
+      Key: { event_id: eventId },
+      UpdateExpression: "ADD yen :fee",
+      ExpressionAttributeValues: { ":fee": 100 },
+    };
+    return handleNotification(
+      { eventId, eventType: "invoice.paid", subject: undefined, body: {} },
+      async (_, { once }) => {
+        await once([{ Update }]);
+        if (!isMailUp) throw new Error("503");
+        emails.push(eventId + suffix);
+      },
+      () => 30_000,
+      {
+        ...inbox,
+        name: "fees",
+        recorder: withSql(createRecorder(inbox), { ...inbox, component: "shop" }),
+      },
+    );
+  }
+  await createTables(aws.direct, { Fees: subscriberInbox });
+  for (const id of ["unchanged", "finished later"]) await publish(id, "", false);
+  for (const name of ["FeesInbox", "Fees"]) {
+    await createTables(aws.direct, { [`${name}-restored`]: subscriberInbox });
+    for (const item of await aws.rows.all(name)) await aws.rows.put(`${name}-restored`, item);
+  }
+  await publish("finished later", "", true);
+  await publish("committed later", "", false);
+
+  const MISSING = "npx todoke recover missing FeesInbox FeesInbox-restored";
+  expect(await run(MISSING)).toBe("1: finished later\ncommitted later\n2 missing");
+  const ids = ["unchanged", "finished later", "committed later"];
+  for (const id of ids) await publish(id, "-restored", true);
+  expect(await run(MISSING)).toBe("0:");
+  expect((await aws.rows.all("Fees-restored")).map(({ yen }) => yen)).toEqual([100, 100, 100]);
+  expect(emails).toEqual(["finished later", ...ids.map((id) => `${id}-restored`)]);
 });
