@@ -5,7 +5,7 @@ import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { app, appFile } from "@todoke/testing/app/app";
 import { afterAll, expect, test } from "vitest";
 import { act, send, system, useSystem } from "./system.ts";
-import { open, says, textOf, updatesTo, useBrowser, verdict } from "./visit.ts";
+import { exportCsv, open, says, textOf, updatesTo, useBrowser, verdict } from "./visit.ts";
 
 const UNDELIVERED = "/dead-letters/list?kind=undelivered";
 const folder = mkdtempSync(join(tmpdir(), "todoke-giving-up-"));
@@ -71,6 +71,7 @@ test("an unfinished notification says that its rows are committed, also after a 
   await says(rowOf(stopped), COMMITTED);
   await says(rowOf(twice), "it can never finish");
   expect(await textOf(rowOf("before once"))).not.toContain("committed");
+  expect((await exportCsv(page)).filter((line) => line.endsWith(',"committed"'))).toHaveLength(2);
   await rowOf(stopped).getByRole("link").click();
   await says(main, COMMITTED);
 
