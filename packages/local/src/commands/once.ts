@@ -9,8 +9,8 @@ import { messageOf, UsageError } from "../base/usage-error.ts";
 import type { Queue } from "../engines/queues.ts";
 import { isConsumer } from "../lambda/functions.ts";
 import {
-  countUndelivered,
   type Ledger,
+  listUndelivered,
   readDeadLetters,
   readMistakes,
   scanWaitingEvents,
@@ -69,7 +69,7 @@ export async function runOnce(
 ): Promise<Summary> {
   const systems = target.components;
   const parts = systems.map((system) => ({ system, ledger: startLedger(system) }));
-  const undeliveredBefore = await Promise.all(systems.map(countUndelivered));
+  const undeliveredBefore = new Set((await Promise.all(systems.map(listUndelivered))).flat());
   const mistakesBefore = await readMistakes(systems);
   const timers = createTimerControl(
     target,
@@ -115,8 +115,10 @@ export async function runOnce(
   const timerTimes = await timers.listTimes();
   const [nextTimerAt] = timerTimes;
   const { configurationError } = target.settings.app;
-  const undelivered =
-    sum(await Promise.all(systems.map(countUndelivered))) - sum(undeliveredBefore);
+  const undelivered = await Promise.all(
+    systems.map((system) => countUndelivered(system, undeliveredBefore)),
+  );
+  const undeliveredWithRows = sum(undelivered.map(({ withRows }) => withRows));
   const mistakes = new Set(
     [...(await readMistakes(systems))].flatMap(([id, text]) =>
       mistakesBefore.has(id) ? [] : text,
@@ -125,7 +127,8 @@ export async function runOnce(
   return {
     sent: messagesWithCopies.length,
     ...addAccounts(countsOfParts),
-    undelivered,
+    undelivered: sum(undelivered.map(({ count }) => count)),
+    ...(undeliveredWithRows > 0 && { undeliveredWithRows }),
     ...(mistakes.size > 0 && { mistakes: [...mistakes].toSorted() }),
     timersWaiting: timerTimes.length,
     ...(nextTimerAt !== undefined && { nextTimerAt }),
@@ -134,6 +137,23 @@ export async function runOnce(
     seconds,
     ...(configurationError !== undefined && { configurationError }),
   };
+}
+
+/** Counts the undelivered notifications of this run, and those of them that have stored rows. */
+async function countUndelivered(system: System, earlierIds: ReadonlySet<string>) {
+  const ids = (await listUndelivered(system)).filter((id) => !earlierIds.has(id));
+  if (ids.length === 0) return { count: 0, withRows: 0 };
+  // Most runs need none of the API's code, which is slow to load.
+  const [{ createOperationsContext }, { findDeadLetters }, { loadDeadLetterViews }] =
+    await Promise.all([
+      import("../web/web.ts"),
+      import("@todoke/core/dead-letters/copy-ids"),
+      import("@todoke/operations/dead-letters/view"),
+    ]);
+  const context = createOperationsContext(system);
+  const rows = await findDeadLetters(ids, context);
+  const views = await loadDeadLetterViews([...rows.values()], context);
+  return { count: ids.length, withRows: views.filter(({ stored_rows }) => stored_rows).length };
 }
 
 interface Part {

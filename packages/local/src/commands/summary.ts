@@ -8,6 +8,8 @@ export interface Summary extends Account {
   readonly sent: number;
   /** Notifications on which a subscriber used up its attempts. */
   readonly undelivered: number;
+  /** Those of them whose `once` has or may have committed its rows. Missing if there is none. */
+  readonly undeliveredWithRows?: number;
   /** The mistakes that Todoke has found in the app's code. Missing if there is none. */
   readonly mistakes?: readonly string[];
   /** Timers that are not sent yet, also those of earlier runs. */
@@ -95,7 +97,7 @@ export function formatSummary(summary: Summary, logFile: string, command: string
     ...subscribers.map(toSubscriberRow),
     undelivered > 0 && [
       "undelivered",
-      `${formatCount(undelivered, "notification")}, after a subscriber's last attempt or GiveUp`,
+      `${formatCount(undelivered, "notification")}, after a subscriber's last attempt or GiveUp${formatExtra(summary.undeliveredWithRows ?? 0, "with rows that are or may be committed")}`,
     ],
     sentByTimers + timersWaiting > 0 && [
       "timers",

@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises";
-import { giftsApp } from "@todoke/testing/app/app";
+import { appFile, giftsApp, app as ordersApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { App } from "../../src/base/app.ts";
@@ -9,6 +9,7 @@ import { formatSummary } from "../../src/commands/summary.ts";
 import { pass } from "../../src/faults/gateway.ts";
 import { createJsonResponse } from "../../src/faults/wire.ts";
 import { toMessage } from "../../src/system/producer.ts";
+import { testDirectory } from "./command.ts";
 
 async function start(app: App = giftsApp, { fifo = false } = {}) {
   const { system, stop } = await startWhole({ app, fifo, concurrency: 1 });
@@ -111,4 +112,24 @@ test("a notification on which a subscriber used up its attempts is reported", as
   const summary = await once(["season.planned", { id: "cancelled" }]);
   expect(summary).toMatchObject({ announced: 1, handled: 0, undelivered: 1, lost: 0 });
   expect(formatSummary(summary, "", "")).toContain("did not handle every notification");
+});
+
+test("the summary counts the undelivered notifications whose rows are committed, also after a kill", async () => {
+  const folder = await testDirectory();
+  const picky = (name: string) => ({
+    module: appFile("picky.ts"),
+    export: name,
+    environment: { FOLDER: folder },
+  });
+  const subscribers = { Mailer: { ...picky("mailer"), maxAttempts: 1 } };
+  const { system } = await start({ ...ordersApp, consumer: picky("consumer"), subscribers });
+  const run = (id: string) => {
+    const message = toMessage(JSON.stringify({ id, name: "Yamada" }));
+    return runOnce(system, [message], parseFlags(["--once"], "npm start"), () => {});
+  };
+  const killed = await run("mailer exits after once");
+  expect(killed).toMatchObject({ undelivered: 1, undeliveredWithRows: 1 });
+  expect(formatSummary(killed, "", "")).toContain("; 1 with rows that are or may be committed");
+  const early = await run("mailer gives up");
+  expect([early.undelivered, early.undeliveredWithRows]).toEqual([1, undefined]);
 });
