@@ -296,6 +296,7 @@ function outsideOf(
         features.add(`a lost race in ${databaseOf(call)}`);
       first ??= call;
     },
+    onReturnedOnce: () => void features.add("a handler that returns once"),
     buy() {
       if (labels.has(id)) mistakes.push(`${id} has paid again after its result was stored`);
       return randomUUID();

@@ -6,7 +6,15 @@ import type { HandlerContext } from "@todoke/core/subscriber/subscriber";
 import type pg from "pg";
 import { z } from "zod";
 import { transaction } from "../../src/pg.ts";
-import { answerId, answerOf, type Call, callsOf, choiceOf, type Notification } from "./model.ts";
+import {
+  answerId,
+  answerOf,
+  type Call,
+  callsOf,
+  choiceOf,
+  type Notification,
+  writtenId,
+} from "./model.ts";
 
 export const JARS_TABLE =
   "create table jars (name text primary key, coins int check (coins >= 0), tips_of text references jars)";
@@ -24,6 +32,7 @@ export interface Outside {
   beforeFallback(fallback: Call): Promise<void>;
   /** Gets each call that has a final refusal. */
   onRefusal(call: Call): void;
+  onReturnedOnce(): void;
 }
 
 type Writes = (
@@ -89,27 +98,42 @@ export const wrongWrites: Readonly<Record<string, Writes>> = {
 
 const schema = z.object({ id: z.string(), purse: z.string(), coins: z.int() });
 
-export async function handle(
+/** If it has nothing else to do, it returns the promise of `once`, which then has the receipt. */
+export function handle(
+  notification: Notification,
+  context: HandlerContext,
+  outside: Outside,
+): Promise<void> {
+  const { write, buys, waits, sends, bug, onError, fallback, after } = notification;
+  const hasOtherSteps = buys || waits || sends.length > 0 || fallback || after !== "nothing";
+  if (write === "nothing" || hasOtherSteps || bug || onError !== "throw")
+    return handleInSteps(notification, context, outside);
+  outside.onReturnedOnce();
+  return context.once(writes[write](notification, outside.pool));
+}
+
+async function handleInSteps(
   notification: Notification,
   { once, remember, send }: HandlerContext,
   outside: Outside,
 ): Promise<void> {
-  const { id, jar, buys, waits, sends, bug } = notification;
+  const { id, jar, buys, waits, sends, bug, after } = notification;
   const calls = callsOf(notification);
   if (buys) outside.useLabel(await remember(outside.buy));
   if (waits && !(await outside.hasJar(jar))) throw new NotYet("No jar");
   const sendOne = ({ type, ...payload }: Notification["sends"][number]) =>
     send({ type, schema, eventId: ({ id }) => id }, payload, { group: "all" });
   for (const event of sends) await sendOne(event);
-  if (!calls.some(({ onError }) => /decline|by reason/.test(onError))) outside.mail();
+  if (after === "nothing" && !calls.some(({ onError }) => /decline|by reason/.test(onError)))
+    outside.mail();
   if (bug === "GiveUp") throw new GiveUp("The address is invalid");
 
-  for (const call of calls) {
+  for (const [index, call] of calls.entries()) {
     const build = bug ? wrongWrites[bug] : call.write !== "nothing" && writes[call.write];
     if (!build) return;
     if (call === notification.fallback) await outside.beforeFallback(call);
     try {
-      return await once(build({ ...notification, ...call }, outside.pool));
+      await once(build({ ...notification, ...call }, outside.pool));
     } catch (error) {
       const refusal = error instanceof WriteRefused ? error : undefined;
       if (refusal?.isFinal) outside.onRefusal(call);
@@ -122,7 +146,13 @@ export async function handle(
       if (choice === "wait") throw new NotYet("Too few coins");
       if (choice === "broken decline") throw new Error("The mail's template is missing");
       if (choice === "decline") outside.mail();
+      continue;
     }
+    if (after === "nothing") return;
+    await sendOne(answerOf(writtenId(notification, index)));
+    if (after === "wait") throw new NotYet("No address");
+    if (after === "broken mail") throw new Error("The mail's template is missing");
+    return outside.mail();
   }
   await once([add(`refused/${id}`, 1)]);
 }

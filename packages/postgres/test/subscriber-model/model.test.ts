@@ -11,6 +11,8 @@ import type { Faults } from "../model/faults.ts";
 import * as consumer from "../model/model.ts";
 import { PURSES_TABLE } from "../model/purses.ts";
 import { type SqlWorld, startSqlWorld } from "../world.ts";
+import type * as attempts from "./attempt-model.ts";
+import { playAttempts } from "./attempts.ts";
 import { deliverAll, type Observed, type Run, type Turn } from "./deliveries.ts";
 import { type handle, JARS_TABLE, writes, wrongWrites } from "./handler.ts";
 import {
@@ -60,6 +62,7 @@ const PLAIN: Notification = {
   bug: undefined,
   onError: "throw",
   fallback: undefined,
+  after: "nothing",
 };
 
 const IDS = ["1", "2", "3", "4", "5"];
@@ -67,6 +70,14 @@ const BUGS = ["GiveUp", ...Object.keys(wrongWrites)];
 const coins = fc.integer({ min: 1, max: 4 });
 const sometimes = <Value>(value: fc.Arbitrary<Value>, oneIn: number) =>
   fc.oneof({ arbitrary: fc.constant(undefined), weight: oneIn - 1 }, value);
+
+const after = fc.constantFrom<Notification["after"]>(
+  "nothing",
+  "nothing",
+  "mail",
+  "broken mail",
+  "wait",
+);
 
 /** A `spend` is often refused, and a `raise` behind it would let its copy succeed. */
 const followUps = (id: string) =>
@@ -110,10 +121,20 @@ const notification = (id: string): fc.Arbitrary<Notification> =>
       "wait",
     ),
     fallback: fc.constant(undefined),
+    after,
   });
 
+/** Its handler only returns the promise of its `once`. */
+const withoutOtherSteps = ({ id, jar, coins, write }: Notification): Notification => ({
+  ...PLAIN,
+  id,
+  jar,
+  coins,
+  write,
+});
+
 const withCopies = fc
-  .tuple(...IDS.map(notification))
+  .tuple(...IDS.map(notification), notification("6").map(withoutOtherSteps))
   .chain((some) =>
     fc.shuffledSubarray([...some, ...some.slice(0, 2)], { minLength: some.length + 2 }),
   );
@@ -211,10 +232,11 @@ const rivals = (pair: (typeof PAIRS)[number]): fc.Arbitrary<Notification[]> => {
           "broken decline",
           "by reason",
         ),
+        after,
       )
-      .map(([onError, second]): Notification => {
+      .map(([onError, second, after]): Notification => {
         const fallback = { write: secondWrite, jar: secondJar, onError: second };
-        return { ...PLAIN, id, write, jar, onError, fallback };
+        return { ...PLAIN, id, write, jar, onError, fallback, after };
       });
   // With the bug, the coins arrive only in the replay.
   const refill = sometimes(fc.constant("GiveUp"), 3).map(
@@ -312,13 +334,15 @@ const FEATURES = [
   "a second once after a refusal",
   "a wrong write whose error is caught",
   "a replay that writes",
+  "a replay that finishes after once",
+  "a handler that returns once",
   "a follow-up that is applied",
   "a copy of a refused follow-up in its batch",
   "a copy of a refused follow-up in a later batch",
 ];
 
 const FALLBACK_FEATURES = [
-  ...["crash", "lose answer", "a replay that writes"],
+  ...["crash", "lose answer", "a replay that writes", "a replay that finishes after once"],
   ...["report", "by reason"].map((choice) => `${choice} after a refused write`),
   ...["throw", "report", "wait", "broken decline", "by reason"].map(
     (choice) => `${choice} after a refused fallback`,
@@ -333,12 +357,21 @@ const FALLBACK_FEATURES = [
 function featuresOf({ notifications }: Run, { beforeDeploy, afterReplay, consumer }: Observed) {
   const keys = Object.keys(afterReplay.rows);
   const isCaught = ({ id, bug, onError }: Notification) =>
-    bug && onError !== "throw" && beforeDeploy.undelivered.includes(`${id} handler_failed`);
+    bug &&
+    bug in wrongWrites &&
+    onError !== "throw" &&
+    beforeDeploy.undelivered.includes(`${id} ${reasonOfBug(bug)}`);
   return Object.entries({
     "a row in Postgres": keys.some((key) => key.startsWith("sql/")),
     "a second once after a refusal": keys.some((key) => key.startsWith("refused/")),
     "a wrong write whose error is caught": notifications.some(isCaught),
     "a replay that writes": !isDeepStrictEqual(beforeDeploy.rows, afterReplay.rows),
+    "a replay that finishes after once": notifications.some(
+      ({ id }) =>
+        beforeDeploy.sent.some((sent) => sent.startsWith(`${id}/written/`)) &&
+        !beforeDeploy.receipts.includes(id) &&
+        afterReplay.receipts.includes(id),
+    ),
     "a follow-up that is applied": consumer.notifications.length > 0,
   }).flatMap(([feature, isReached]) => (isReached ? feature : []));
 }
@@ -391,7 +424,11 @@ const sorted = (byKey: object = {}) => Object.entries(byKey).sort();
  *
  * @param earlierSteps an item can take these any number of times, before its `step`
  */
-function endsOfOrders<Full extends Seen & { readonly refusals?: object }, Seen, Item>(
+function endsOfOrders<
+  Full extends Seen & { readonly refusals?: object; readonly committed?: object },
+  Seen,
+  Item,
+>(
   start: Full,
   items: readonly Item[],
   step: (state: Full, item: Item) => Full,
@@ -408,6 +445,7 @@ function endsOfOrders<Full extends Seen & { readonly refusals?: object }, Seen, 
       numbers,
       { ...normal, rows: sorted(normal.rows) },
       sorted(state.refusals),
+      sorted(state.committed),
     ]);
     if (seen.has(key)) return;
     seen.add(key);
@@ -480,6 +518,60 @@ test("two orders with fallbacks on one row have the model's result, with any fau
     likeModel,
   ));
 
+// Attempts that decide otherwise
+
+/** Mostly with `order`, which `second once` can only follow. */
+const steps: fc.Arbitrary<attempts.Step[]> = fc
+  .tuple(
+    fc.shuffledSubarray<attempts.Step>(["remember", "email", "ship/a", "ship/b", "audit/a"], {
+      maxLength: 4,
+    }),
+    fc.nat(4),
+    fc.constantFrom<attempts.Step[]>(...Array(9).fill(["order"]), [], [], ["order", "second once"]),
+  )
+  .map(([others, position, calls]) => others.toSpliced(position, 0, ...calls));
+
+const attempt: fc.Arbitrary<attempts.Delivery> = fc.record({
+  steps,
+  end: fc.constantFrom("return", "return", "throw", "throw", "NotYet", "GiveUp", "no receipt"),
+  crashes: sometimes(fc.constant(true), 4).map(Boolean),
+  hasFunds: fc.boolean(),
+  commitFault: sometimes(fc.constantFrom("not arrived", "not arrived", "lost answer", "late"), 2),
+  isSqsDown: sometimes(fc.constant(true), 10).map(Boolean),
+});
+
+const DATABASES = ["DynamoDB", "Postgres"] as const;
+
+const attemptHistories: fc.Arbitrary<attempts.History> = fc.record({
+  databases: fc.record({
+    charge: fc.constantFrom(...DATABASES),
+    debt: fc.constantFrom(...DATABASES),
+  }),
+  deliveries: fc.array(attempt, { minLength: 3, maxLength: 5 }),
+});
+
+const ATTEMPT_FEATURES = [
+  ...DATABASES.flatMap((database) => [
+    `a retry skips its rows in ${database}`,
+    ...["not arrived", "lost answer", "late"].map((fault) => `${fault} in ${database}`),
+    ...DATABASES.map((fallback) => `a sealed refusal of ${database} for ${fallback}`),
+  ]),
+  "a send is held until once",
+  "a held send is dropped",
+  "a new id is held until the earlier one",
+  "a changed id at once",
+  "a changed id at the return",
+  "a new remember before once",
+  "a return before once",
+  "a second once",
+  "a delivery after a second once",
+  "a failed send",
+  "a copy after the receipt",
+];
+
+test("a retry writes no row twice, and contradicts no earlier attempt, whatever its handler decides", () =>
+  playAll(attemptHistories, 200, ATTEMPT_FEATURES, (one) => playAttempts(world, pool, one)));
+
 // Running again
 
 const reopening: fc.Arbitrary<Reopening> = fc.record({
@@ -488,17 +580,29 @@ const reopening: fc.Arbitrary<Reopening> = fc.record({
 });
 
 const delivery = (calls: Delivery["calls"][], ends: Delivery["end"][]): fc.Arbitrary<Delivery> =>
-  fc.record({
-    calls: fc.constantFrom(...calls),
-    end: fc.constantFrom(...ends),
-    claimFault: sometimes(fc.constantFrom("lose answer", "repeat", "repeat", "repeat"), 6),
-    isOldVersion: sometimes(fc.constant(true), calls.includes("once") ? 4 : 15).map(Boolean),
-    meanwhile: sometimes(reopening, 4),
-  });
+  fc
+    .record({
+      calls: fc.constantFrom(...calls),
+      end: fc.constantFrom(...ends),
+      claimFault: sometimes(fc.constantFrom("lose answer", "repeat", "repeat", "repeat"), 6),
+      isOldVersion: sometimes(fc.constant(true), calls.includes("once") ? 4 : 15).map(Boolean),
+      meanwhile: sometimes(reopening, 4),
+    })
+    // Version 0.6 writes the receipt with the rows, so no failure can follow its `once`.
+    .map((one) => (one.isOldVersion && one.calls === "once" ? { ...one, end: "return" } : one));
 
 const plainDelivery = delivery(["nothing"], ["return", "return", "return", "throw"]);
 const anyDelivery = delivery(
-  ["nothing", "once", "once", "once", "refused once", "remember", "failed remember"],
+  [
+    "nothing",
+    "once",
+    "once",
+    "once",
+    "refused once",
+    "refused once",
+    "remember",
+    "failed remember",
+  ],
   ["return", "throw", "crash", "no receipt"],
 );
 
@@ -527,7 +631,7 @@ const histories: fc.Arbitrary<History> = fc.record({
 
 const RERUN_FEATURES = [
   ...["waiting", "not_handled", "handled_later"].map((answer) => `${answer} for a new job`),
-  ...["started", "not_handled", "used_once"].map((answer) => `${answer} while the handler runs`),
+  ...["started", "not_handled"].map((answer) => `${answer} while the handler runs`),
   ...["used_once", "used_remember", "steps_unknown"].map(
     (answer) => `${answer} after a call in an earlier attempt`,
   ),
@@ -538,7 +642,6 @@ const RERUN_FEATURES = [
   "started for a repeated write after another job's run",
   "used_once after a later run has written to DynamoDB",
   "used_once after a later run has written to Postgres",
-  "used_once after an earlier attempt has written to Postgres",
   "used_remember after a later run has paid",
   "version 0.6 calls once in a later run",
 ];
@@ -698,6 +801,29 @@ test.each([
   });
   expect(afterReplay.rows).toEqual({ a: 5, b: 4, "sql/a": 1, "refused/1": 1 });
 });
+
+test.each([
+  ["withdraw", "add"],
+  ["withdraw", "sqlAdd"],
+  ["sqlWithdraw", "add"],
+  ["sqlWithdraw", "sqlAdd"],
+] as const)(
+  "a refused %s stays refused if the handler waits after its fallback %s",
+  async (charge, debt) => {
+    const one: Notification = {
+      ...order(call(charge, "a", "fallback"), call(debt, "c")),
+      after: "wait",
+    };
+    const { beforeDeploy, afterReplay } = await tell([one, refillOf(charge, "a")]);
+    expect(beforeDeploy.undelivered).toEqual(["1 not_yet"]);
+    expect(afterReplay).toMatchObject({ sent: ["1/written/1"], undelivered: [] });
+    expect(afterReplay.rows).toEqual({
+      ...ONE_COIN,
+      [charge === "withdraw" ? "a" : "sql/a"]: 5,
+      [debt === "add" ? "c" : "sql/c"]: 3,
+    });
+  },
+);
 
 test("a SQL fallback that is committed without an answer finishes in the next attempt", async () => {
   const one = order(call("sqlWithdraw", "a", "decline"), call("sqlAdd", "c"));

@@ -26,7 +26,7 @@ export interface Call {
   readonly onError: OnError;
 }
 
-/** The handler buys, waits, sends, and then calls `once`. */
+/** The handler buys, waits, sends, calls `once`, and may then go on. */
 export interface Notification extends Call {
   readonly id: string;
   readonly coins: number;
@@ -39,6 +39,11 @@ export interface Notification extends Call {
   readonly bug: string | undefined;
   /** The second call. After it, or without it, the last call writes the row `refused/ID`. */
   readonly fallback: Call | undefined;
+  /**
+   * What follows a call that has succeeded. Except for `nothing`, the handler first sends a follow-up
+   * that names this call. Until the deploy, `broken mail` fails and `wait` throws `NotYet`.
+   */
+  readonly after: "nothing" | "mail" | "broken mail" | "wait";
 }
 
 /** What a test can see. */
@@ -59,6 +64,8 @@ type Reason = "row_missing" | "business_conflict" | "write_refused";
 export interface Model extends State {
   /** By id: the refusals that its first calls get, whatever the rows are now. */
   readonly refusals: Readonly<Record<string, readonly Reason[]>>;
+  /** By id: the index of the call whose rows are committed, while there is no receipt. */
+  readonly committed: Readonly<Record<string, number>>;
 }
 
 export const EMPTY: Model = {
@@ -68,6 +75,7 @@ export const EMPTY: Model = {
   sent: [],
   undelivered: [],
   refusals: {},
+  committed: {},
 };
 
 type Rows = State["rows"];
@@ -117,7 +125,10 @@ export function answerId(one: Notification, call: Call, reason: unknown): string
   return call === one.fallback ? `${one.id}/fallback/${name}` : `${one.id}/${name}`;
 }
 
-/** That follow-up has a purse of its own. */
+export const writtenId = ({ id }: Notification, callIndex: number): string =>
+  `${id}/written/${callIndex}`;
+
+/** Each of these follow-ups has a purse of its own. */
 export const answerOf = (id: string): consumer.Event => ({ type: "open", id, purse: id, coins: 1 });
 
 export function choiceOf({ onError }: Call, reason: unknown): Exclude<OnError, "by reason"> {
@@ -130,9 +141,9 @@ function withRefusals(state: Model, id: string, reasons: readonly Reason[]): Mod
   return { ...state, refusals: reasons.length > 0 ? { ...others, [id]: reasons } : others };
 }
 
-/** `GiveUp` and a mistake that Todoke has found are not retried. */
+/** `GiveUp` and a mistake that Todoke has found are not retried. An error inside SQL may pass by itself. */
 export const reasonOfBug = (bug: string): string =>
-  bug === "GiveUp" || bug === "two databases" ? "given_up" : "handler_failed";
+  bug.includes("SQL") ? "handler_failed" : "given_up";
 
 /** The last attempt of one message: the first, a copy or a replay. If it fails, it is undelivered. */
 export function tryLast(before: Model, notification: Notification): Model {
@@ -151,7 +162,19 @@ export function tryLast(before: Model, notification: Notification): Model {
     rows: { ...state.rows, ...rows },
     receipts: [...state.receipts, id],
   });
+  /** @param isCommitted false for a superseded write, which a retry tries again */
+  function goOn(index: number, isCommitted: boolean): Model {
+    const { after } = notification;
+    if (after !== "nothing") send(writtenId(notification, index));
+    const { [id]: _, ...others } = state.committed;
+    const fails = after === "broken mail" || after === "wait";
+    state = { ...state, committed: fails && isCommitted ? { ...others, [id]: index } : others };
+    return fails ? fail(after === "wait" ? "not_yet" : "handler_failed", []) : finish({});
+  }
 
+  // The retry takes the same way to the same call, whatever the rows are now.
+  const committed = state.committed[id];
+  if (committed !== undefined) return goOn(committed, true);
   if (waits && !(jar in state.rows)) return fail("not_yet", []);
   for (const event of sends) send(event.id);
   // Only a failed condition or constraint leaves the handler a choice.
@@ -163,7 +186,11 @@ export function tryLast(before: Model, notification: Notification): Model {
   for (const [index, call] of callsOf(notification).entries()) {
     const write: Write = writes[call.write];
     const result = state.refusals[id]?.[index] ?? write(state.rows, keyOf(call), coins);
-    if (typeof result === "object") return finish(result);
+    if (call.write === "nothing") return finish({});
+    if (typeof result === "object") {
+      state = { ...state, rows: { ...state.rows, ...result } };
+      return goOn(index, Object.keys(result).length > 0);
+    }
     if (result === "not_yet") return fail(result, declined);
     refused.push(result);
     send(answerId(notification, call, result));
@@ -210,7 +237,13 @@ export const take = (before: Model, notification: Notification): Model =>
 /** A race: the handler's next call is refused, and others change the rows before it goes on. */
 export function pauseAtRefusal(state: Model, notification: Notification): Model {
   const { id, jar, coins, waits, bug } = notification;
-  if (state.receipts.includes(id) || bug || (waits && !(jar in state.rows))) return state;
+  if (
+    state.receipts.includes(id) ||
+    id in state.committed ||
+    bug ||
+    (waits && !(jar in state.rows))
+  )
+    return state;
   const refused = state.refusals[id] ?? [];
   const call = callsOf(notification)[refused.length];
   if (call === undefined) return state;
@@ -227,6 +260,7 @@ const withMail = <One extends Call>(call: One): One =>
 export const fixed = (one: Notification): Notification => ({
   ...withMail(one),
   bug: undefined,
+  after: one.after === "nothing" ? "nothing" : "mail",
   fallback: one.fallback && withMail(one.fallback),
 });
 

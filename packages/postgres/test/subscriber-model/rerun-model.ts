@@ -39,6 +39,8 @@ export interface RerunModel {
   /** No delivery has begun since the last of them. */
   readonly isWaiting: boolean;
   readonly rowWrites: 0 | 1;
+  /** Also after a crash that has hidden a rollback in Postgres. An attempt must then reach `once`. */
+  readonly mayHaveRows: boolean;
   readonly paidCalls: number;
   readonly hasResult: boolean;
 }
@@ -50,6 +52,7 @@ export const UNHANDLED: RerunModel = {
   jobs: [],
   isWaiting: false,
   rowWrites: 0,
+  mayHaveRows: false,
   paidCalls: 0,
   hasResult: false,
 };
@@ -80,7 +83,6 @@ export function afterReopening(
 export function afterCall(
   before: RerunModel,
   { calls, end, claimFault, isOldVersion }: Delivery,
-  at: number,
   { database }: History,
 ): RerunModel {
   if (before.receiptAt !== undefined) return before;
@@ -91,17 +93,22 @@ export function afterCall(
     attempts: [...before.attempts, calls],
     hasUnknownAttempt: before.hasUnknownAttempt || isOldVersion,
   };
-  if (calls.endsWith("remember") && !state.hasResult)
+  if (calls.endsWith("remember") && !state.hasResult && !state.mayHaveRows)
     return { ...state, paidCalls: state.paidCalls + 1, hasResult: calls === "remember" };
-  // Postgres has a receipt of its own. With that, any `once` succeeds without a write.
-  const succeeds = calls === "once" || (calls === "refused once" && state.rowWrites === 1);
-  if (!succeeds) return state;
-  if (end !== "no receipt") return { ...state, rowWrites: 1, receiptAt: at };
-  return database === "Postgres" ? { ...state, rowWrites: 1 } : state;
+  if (!calls.endsWith("once")) return state;
+  // With committed rows, any `once` succeeds without a write.
+  if (calls === "once" || state.rowWrites === 1)
+    return { ...state, rowWrites: 1, mayHaveRows: true };
+  return { ...state, mayHaveRows: database === "Postgres" && end === "crash" };
 }
 
-export function afterEnd(state: RerunModel, { end, claimFault }: Delivery, at: number): RerunModel {
+export function afterEnd(
+  state: RerunModel,
+  { calls, end, claimFault }: Delivery,
+  at: number,
+): RerunModel {
   if (state.receiptAt !== undefined || claimFault === "lose answer") return state;
   if (end === "crash") return { ...state, hasUnknownAttempt: true };
-  return end === "return" ? { ...state, receiptAt: at } : state;
+  const hasSkippedOnce = state.mayHaveRows && !calls.endsWith("once");
+  return end === "return" && !hasSkippedOnce ? { ...state, receiptAt: at } : state;
 }

@@ -81,7 +81,9 @@ export async function playReruns(
   async function deliver(delivery: Delivery, at: number): Promise<void> {
     const { end, claimFault, isOldVersion, meanwhile } = delivery;
     const down = end === "no receipt" ? ["SET done_at"] : [];
-    const faults = injectFaults({ calls: claimFault ? { 0: claimFault } : {}, down });
+    // An item with committed rows refuses the usual claim, so the second call claims it.
+    const calls = claimFault ? { [model.mayHaveRows ? 1 : 0]: claimFault } : {};
+    const faults = injectFaults({ calls, down });
     const dynamodb = faults.through(aws.host.dynamodb);
     const subscriber = createSubscriber(
       { dynamodb: isOldVersion ? asOldVersion(dynamodb) : dynamodb, clock: () => timeOf(at) },
@@ -101,14 +103,19 @@ export async function playReruns(
       () => 30_000 - 50 * faults.count(),
       subscriber,
     );
-    model = afterCall(model, delivery, at, history);
+    model = afterCall(model, delivery, history);
     if (meanwhile && answer) {
       compareAnswer(answer, meanwhile, at);
       features.add(`${answer} while the handler runs`);
     }
-    if (isOldVersion && model.jobs.length > 0 && model.receiptAt === at)
-      features.add("version 0.6 calls once in a later run");
     model = afterEnd(model, delivery, at);
+    if (
+      isOldVersion &&
+      delivery.calls === "once" &&
+      model.jobs.length > 0 &&
+      model.receiptAt === at
+    )
+      features.add("version 0.6 calls once in a later run");
   }
 
   for (const [at, step] of history.steps.entries()) {
@@ -160,7 +167,6 @@ function featuresOf(
     "after a call in an earlier attempt": isLastPlain && !isPlain,
     [`after a later run has written to ${database}`]: jobs.length > 0 && rowWrites === 1,
     "after a later run has paid": jobs.length > 0 && paidCalls > 0,
-    "after an earlier attempt has written to Postgres": isLastPlain && rowWrites === 1,
   }).flatMap(([feature, isReached]) => (isReached ? `${answer} ${feature}` : []));
 }
 
@@ -173,7 +179,9 @@ function asOldVersion(dynamodb: DynamoDBClient): DynamoDBClient {
     const { input } = command;
     for (const update of input.TransactItems?.flatMap((one) => one.Update ?? []) ?? [input])
       for (const column of ["used_step", "plain_attempts"]) {
-        update.UpdateExpression = update.UpdateExpression?.replace(`, ${column} = :${column}`, "");
+        const assignment = `${column} = :${column}`;
+        const withComma = new RegExp(`, ${assignment}|${assignment}, `);
+        update.UpdateExpression = update.UpdateExpression?.replace(withComma, "");
         delete update.ExpressionAttributeValues?.[`:${column}`];
       }
     return Object(dynamodb).send(command, options);

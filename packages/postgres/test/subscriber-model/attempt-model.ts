@@ -1,0 +1,216 @@
+// What each attempt of one notification must do, if its handler can decide otherwise every time. This
+// is the model of "steps of a subscriber". It shares no code and no column with core.
+
+export type Database = "DynamoDB" | "Postgres";
+
+/** The type and the id of a follow-up. */
+export type FollowUp = `${"ship" | "audit"}/${string}`;
+
+export type Step =
+  /** It charges with `once`. If that is refused, it books a debt with a fallback. */
+  | "order"
+  /** A further `once`, after `order`. */
+  | "second once"
+  | "remember"
+  | "email"
+  | FollowUp;
+
+/** One delivery. After an undelivered notification, it is an operator's Send again. */
+export interface Delivery {
+  readonly steps: readonly Step[];
+  /** With `no receipt`, the handler returns, and DynamoDB takes no receipt. */
+  readonly end: "return" | "throw" | "NotYet" | "GiveUp" | "no receipt";
+  /** The process dies when the handler reaches its end, or when the commit has failed. */
+  readonly crashes: boolean;
+  /** Without funds, the charge is refused. */
+  readonly hasFunds: boolean;
+  /** A `late` commit arrives after the delivery has ended. */
+  readonly commitFault: "not arrived" | "lost answer" | "late" | undefined;
+  readonly isSqsDown: boolean;
+}
+
+export type Row = "charge" | "debt";
+
+export interface History {
+  readonly databases: Readonly<Record<Row, Database>>;
+  readonly deliveries: readonly Delivery[];
+}
+
+/** What a test can see. */
+export interface Seen {
+  readonly outcome: "done" | "skipped" | "retry" | "undelivered" | undefined;
+  readonly rows: readonly Row[];
+  /** For each `order` that has resolved: the row that the handler takes for written. */
+  readonly told: readonly Row[];
+  /** With each copy, in order. */
+  readonly sent: readonly FollowUp[];
+  readonly emails: number;
+  readonly paidCalls: number;
+  readonly hasReceipt: boolean;
+}
+
+export interface Model {
+  readonly seen: Seen;
+  /** The row that is committed, or whose transaction in Postgres has no known end. */
+  readonly assumed: Row | undefined;
+  /** The follow-ups that a retry knows of. A crash loses those since the last `once`. */
+  readonly known: readonly FollowUp[];
+  /** The handler has sent, and then waited on purpose. */
+  readonly mayChangeIds: boolean;
+  readonly hasSecondOnce: boolean;
+  /** The rules that have applied, so that the test can check that it reaches each. */
+  readonly features: readonly string[];
+}
+
+export const UNTRIED: Model = {
+  seen: {
+    outcome: undefined,
+    rows: [],
+    told: [],
+    sent: [],
+    emails: 0,
+    paidCalls: 0,
+    hasReceipt: false,
+  },
+  assumed: undefined,
+  known: [],
+  mayChangeIds: false,
+  hasSecondOnce: false,
+  features: [],
+};
+
+export function afterDelivery(before: Model, delivery: Delivery, history: History): Model {
+  const unchanged = (outcome: Seen["outcome"], feature: string): Model => ({
+    ...before,
+    seen: { ...before.seen, outcome },
+    features: [...before.features, feature],
+  });
+  if (before.seen.hasReceipt) return unchanged("skipped", "a copy after the receipt");
+  if (before.hasSecondOnce) return unchanged("undelivered", "a delivery after a second once");
+  return afterAttempt(before, delivery, history);
+}
+
+/** Why an attempt ends before its handler does. */
+type Stop =
+  | "a second once"
+  | "a new remember before once"
+  | "a return before once"
+  | "a changed id at once"
+  | "a changed id at the return"
+  | "a failed send"
+  | "a failed commit";
+
+const typeOf = (followUp: FollowUp) => followUp.split("/")[0];
+
+function afterAttempt(before: Model, delivery: Delivery, { databases }: History): Model {
+  const { steps, end, crashes, hasFunds, commitFault, isSqsDown } = delivery;
+  let { rows, told, emails, paidCalls } = before.seen;
+  let { assumed, known } = before;
+  /** What a retry assumes if this attempt crashes. */
+  let assumedAfterCrash = assumed;
+  /** Until it reaches `once`, a retry may be misled by its own rows. */
+  let isBehind = assumed !== undefined;
+  const wanted: FollowUp[] = [];
+  const sent: FollowUp[] = [];
+  const features = [...before.features];
+
+  const hasChangedId = () =>
+    !before.mayChangeIds &&
+    wanted.some(
+      (added) =>
+        !before.known.includes(added) &&
+        before.known.some((old) => typeOf(old) === typeOf(added) && !wanted.includes(old)),
+    );
+
+  /** Sends the wanted events in their order, unless one of them could contradict an earlier attempt. */
+  function sendUnlessHeld(): Stop | undefined {
+    const waiting = wanted.slice(sent.length);
+    if (isBehind || hasChangedId() || waiting.length === 0) return undefined;
+    if (isSqsDown) return "a failed send";
+    sent.push(...waiting);
+    return undefined;
+  }
+
+  function callOnce(row: Row): Stop | "refused" | undefined {
+    // The debt takes the place of the charge, whatever the funds are now.
+    if (row === "charge" && assumed === "debt") {
+      if (hasFunds) features.push(`a sealed refusal of ${databases.charge} for ${databases.debt}`);
+      return "refused";
+    }
+    if (!isBehind && hasChangedId()) return "a changed id at once";
+    const isSql = databases[row] === "Postgres";
+    const isRefused = rows.length === 0 && row === "charge" && !hasFunds;
+    if (isSql) [assumed, assumedAfterCrash, known] = [row, row, [...known, ...sent]];
+    if (isRefused) assumed = undefined;
+    else if (rows.length > 0) features.push(`a retry skips its rows in ${databases[row]}`);
+    else {
+      if (commitFault !== "not arrived")
+        [rows, assumed, assumedAfterCrash, known] = [[row], row, row, [...known, ...sent]];
+      if (commitFault) features.push(`${commitFault} in ${databases[row]}`);
+      if (commitFault) return "a failed commit";
+    }
+    if (isBehind && wanted.length > 0) features.push("a send is held until once");
+    isBehind = false;
+    const stop = sendUnlessHeld();
+    if (stop) return stop;
+    if (isRefused) return "refused";
+    told = [...told, row];
+    return undefined;
+  }
+
+  function take(step: Step): Stop | undefined {
+    switch (step) {
+      case "order": {
+        const charge = callOnce("charge");
+        const result = charge === "refused" ? callOnce("debt") : charge;
+        return result === "refused" ? undefined : result;
+      }
+      case "second once":
+        return "a second once";
+      case "remember":
+        if (paidCalls === 0 && isBehind) return "a new remember before once";
+        paidCalls = 1;
+        return undefined;
+      case "email":
+        emails += 1;
+        return undefined;
+      default: {
+        const wasInDoubt = hasChangedId();
+        wanted.push(step);
+        if (wasInDoubt && !hasChangedId()) features.push("a new id is held until the earlier one");
+        return sendUnlessHeld();
+      }
+    }
+  }
+
+  let stop: Stop | undefined;
+  for (const step of steps) stop ??= take(step);
+  const hasCrashed = crashes && (stop === undefined || stop === "a failed commit");
+  const hasReturned = stop === undefined && !hasCrashed && ["return", "no receipt"].includes(end);
+  if (hasReturned && isBehind) stop = "a return before once";
+  else if (hasReturned && hasChangedId()) stop = "a changed id at the return";
+  if (stop) features.push(stop);
+  if (wanted.length > sent.length && isBehind) features.push("a held send is dropped");
+
+  const hasReceipt = hasReturned && stop === undefined && end === "return";
+  const isFinal = stop ? !stop.startsWith("a failed") : end === "GiveUp" && !hasCrashed;
+  const hasWaited = stop === undefined && !hasCrashed && end === "NotYet";
+  if (hasCrashed) assumed = assumedAfterCrash;
+  else known = [...known, ...sent];
+  return {
+    seen: {
+      outcome: hasReceipt ? "done" : isFinal ? "undelivered" : "retry",
+      rows,
+      told,
+      sent: [...before.seen.sent, ...sent],
+      emails,
+      paidCalls,
+      hasReceipt,
+    },
+    assumed,
+    known,
+    mayChangeIds: before.mayChangeIds || (hasWaited && known.length > 0),
+    hasSecondOnce: stop === "a second once",
+    features,
+  };
+}
