@@ -1,6 +1,7 @@
 import {
   type TransactWriteItem,
   TransactWriteItemsCommand,
+  type Update,
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds } from "@todoke/core/base/limits";
@@ -37,6 +38,7 @@ export const intercept =
   });
 
 export const onTransaction = intercept("dynamodb", TransactWriteItemsCommand);
+export const onUpdate = intercept("dynamodb", UpdateItemCommand);
 
 /** Replaces each item of each transaction. An empty array removes the item. */
 export const mapItems = (
@@ -45,6 +47,30 @@ export const mapItems = (
   onTransaction(({ TransactItems = [] }, send, system) =>
     send({ TransactItems: TransactItems.flatMap((item) => change(item, system)) }),
   );
+
+type Expressions = Partial<Omit<Update, "TableName" | "Key">>;
+
+/** Changes each update of the subscriber's inbox, whether it is sent alone or in a transaction. */
+export function mapSubscriberUpdates(
+  change: (update: Expressions, system: System) => Expressions,
+): Decorators {
+  const withChange = <Input extends Expressions & Pick<Update, "TableName">>(
+    update: Input,
+    system: System,
+  ): Input =>
+    update.TableName === "SubscriberInbox" ? { ...update, ...change(update, system) } : update;
+  const alone = onUpdate((input, send, system) => send(withChange(input, system)));
+  const inTransaction = mapItems(({ Update, ...other }, system) =>
+    Update ? { Update: withChange(Update, system) } : other,
+  );
+  return {
+    dynamodb: (real, system) =>
+      alone.dynamodb?.(
+        Object.assign(Object.create(real), inTransaction.dynamodb?.(real, system)),
+        system,
+      ) ?? {},
+  };
+}
 
 export const isReceipt = ({ Put }: TransactWriteItem): boolean =>
   isReceiptKey(Put?.Item?.event_id?.S ?? "");
@@ -91,17 +117,15 @@ export const withoutReceipts = mapEvents(({ receipt: _, ...event }) => ({
 }));
 
 /** Gives a subscriber's row a TTL of 400 days when the subscriber has handled the notification. */
-export const withSubscriberTtl = onTransaction(async (input, send, system) => {
-  const response = await send(input);
-  const { TableName, Key } = input.TransactItems?.[0]?.Update ?? {};
-  if (TableName !== "SubscriberInbox") return response;
-  return system.dynamodb.send(
-    new UpdateItemCommand({
-      TableName,
-      Key,
-      UpdateExpression: "SET #ttl = :ttl",
-      ExpressionAttributeNames: { "#ttl": "ttl" },
-      ExpressionAttributeValues: { ":ttl": toTtlAttribute(400, system) },
-    }),
-  );
-});
+export const withSubscriberTtl = mapSubscriberUpdates((update, system) =>
+  update.UpdateExpression?.startsWith("SET done_at")
+    ? {
+        UpdateExpression: update.UpdateExpression.replace("SET ", "SET #ttl = :ttl, "),
+        ExpressionAttributeNames: { "#ttl": "ttl" },
+        ExpressionAttributeValues: {
+          ...update.ExpressionAttributeValues,
+          ":ttl": toTtlAttribute(400, system),
+        },
+      }
+    : {},
+);

@@ -46,6 +46,7 @@ const schemas = {
   "order.placed": z.object({ ...common, isSilent: z.boolean().optional(), needs: text.optional() }),
   "price.quoted": z.object(common),
   "parcel.packed": z.object(common),
+  "parcel.returned": z.object(common),
   "hold.placed": z.object({ ...common, dueAt: z.int() }),
 };
 
@@ -168,6 +169,7 @@ export const events = [
     identity: (_, { body }) => ({ note: body.note ?? "" }),
   }),
   defineEvent(buildBasicOptions("parcel.packed")),
+  defineEvent(buildBasicOptions("parcel.returned")),
   defineEvent({
     ...buildIdentityOptions("visit.counted"),
     write: ({ counter }) => [buildIncrement(counter, 1)],

@@ -22,6 +22,7 @@ export const guarantees = [
   "nothing is dropped on a guess",
   "timers",
   "safe by default",
+  "steps of a subscriber",
 ] as const;
 
 export type Guarantee = (typeof guarantees)[number];

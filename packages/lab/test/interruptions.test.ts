@@ -15,7 +15,12 @@ const SAMPLE: { [Kind in ScenarioKind]: [ScenarioName<Kind>, ...ScenarioName<Kin
   postgres: ["postgres", "postgres, sent again"],
   decisions: ["tickets in two consumers"],
   merging: ["sales around a ticket on FIFO"],
-  results: ["generated number", "label"],
+  results: [
+    "generated number",
+    "label",
+    "email after once",
+    "email after once, without a mail service",
+  ],
   transactions: ["committed", "rolled back", "second attempt", "transactions on FIFO"],
   producers: ["several events"],
   timers: ["timer", "timer with Postgres"],

@@ -501,4 +501,6 @@ export const guarantees: Judges = {
   timers: "this command's app sets none",
 
   "safe by default": "this command's app has no mistake",
+
+  "steps of a subscriber": "this command's subscriber has no step after once",
 };

@@ -157,6 +157,7 @@ test("the check, the removal and the actions must be tried, but no line that nee
     "sent with the commit",
     "timers",
     "safe by default",
+    "steps of a subscriber",
     "conflicting transactions are retried",
     "the overview names a forged webhook",
     "SQS reports a delayed message",

@@ -27,6 +27,7 @@ test("the command of the manual proves the guarantees, and removes its stage", s
     "sent with the commit",
     "timers",
     "safe by default",
+    "steps of a subscriber",
     "conflicting transactions are retried",
     "alarms fire and reach their address",
     "CloudFront passes the dashboard's requests on",

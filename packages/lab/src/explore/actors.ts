@@ -9,6 +9,7 @@ import { toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
 import { sendEvents } from "@todoke/core/sending/send";
 import { createBatchHandler } from "@todoke/core/subscriber/batch";
 import type { Handler } from "@todoke/core/subscriber/dispatch";
+import type { HandlerContext } from "@todoke/core/subscriber/subscriber";
 import { type SweepReport, sweep } from "@todoke/core/sweeper/sweep";
 import { sendDueTimers } from "@todoke/core/sweeper/timers";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
@@ -32,7 +33,7 @@ import {
 } from "../wiring.ts";
 import { checkAnswer } from "./judge/audit.ts";
 import { checkBatch } from "./judge/messages.ts";
-import { toLabelEventId } from "./judge/subscriber.ts";
+import { checkFinished, toLabelEventId } from "./judge/subscriber.ts";
 import { type Message, type SentEvent, toReceiptHandle } from "./queue.ts";
 import type { Action, Process, ProcessKind, ProcessOptions } from "./state.ts";
 import type { World } from "./world.ts";
@@ -174,7 +175,7 @@ export async function startConsumer(
 /**
  * Delivers a notification to a subscriber, which counts it in the table `Handled`. For an event
  * `parcel.packed`, it first buys a shipping label from the simulated shop, and sends an event with
- * it.
+ * it. For `parcel.returned`, it counts first, and then sends an email and buys the label.
  */
 export const startSubscriber = (
   world: World,
@@ -190,13 +191,23 @@ export const startSubscriber = (
       const countWrite = {
         params: () => Thing.update({ id: eventId }).add({ total: 1 }).params({ table: "Handled" }),
       };
-      const on: Handler = async (_, { remember, send, once }) => {
-        if (world.judge.isParcel(eventId)) {
-          const label = await remember(() => world.call(process, "shop", eventId));
-          await send(thingCreated, { id: toLabelEventId(eventId), note: String(label) });
-        }
-        await once([countWrite]);
+      const sendLabel = async ({ remember, send }: HandlerContext) => {
+        const label = await remember(() => world.call(process, "shop", eventId));
+        await send(thingCreated, { id: toLabelEventId(eventId), note: String(label) });
       };
+      const onPacked: Handler = async (_, context) => {
+        await sendLabel(context);
+        await context.once([countWrite]);
+      };
+      const onReturned: Handler = async (_, context) => {
+        await context.once([countWrite]);
+        await world.call(process, "mail", eventId);
+        await sendLabel(context);
+      };
+      // It returns the promise of `once`, so the receipt is in the transaction of the row.
+      const onOther: Handler = (_, { once }) => once([countWrite]);
+      const onParcel = world.judge.isReturned(eventId) ? onReturned : onPacked;
+      const on = world.judge.isParcel(eventId) ? onParcel : onOther;
       let outcomeKind = "nothing";
       const handle = createBatchHandler({
         ...createLabSubscriber(system, system.queues.events),
@@ -212,11 +223,7 @@ export const startSubscriber = (
       const { failed } = await handle([toNotificationRecord(eventId, receives)], system);
       // After this answer, SQS would delete the message. At the end of a history, drain.ts delivers
       // the notification again, which would hide the loss. So it is checked here.
-      if (failed.length === 0 && !world.store.rows("Handled").has(eventId))
-        world.judge.violate(
-          "no loss",
-          `the subscriber answers ${outcomeKind}, but has not handled ${eventId}`,
-        );
+      if (failed.length === 0) checkFinished(world.judge, eventId, outcomeKind);
     },
   );
 

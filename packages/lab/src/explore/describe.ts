@@ -19,6 +19,7 @@ export function describeCall(service: string, command: unknown): string {
   if (service === "sleep") return `waits ${command} ms`;
   if (service === "acknowledge") return `acknowledges [${command}]`;
   if (service === "shop") return `buys a label for ${command}`;
+  if (service === "mail") return `sends the email for ${command}`;
   if (command instanceof SqlStatement) {
     const { sql } = command;
     const row = "receipt" in sql ? sql.receipt : "payment" in sql ? sql.payment : sql;

@@ -170,6 +170,8 @@ async function notifySubscriber(world: World): Promise<void> {
     await world.finish();
     if (!world.store.rows("Handled").has(eventId))
       world.judge.violate("no loss", `the subscriber never handles ${eventId}`);
+    if (world.judge.isReturned(eventId) && !world.judge.emailed.has(eventId))
+      world.judge.violate("steps of a subscriber", `the email of ${eventId} is never sent`);
   }
   // The subscriber may have sent events.
   await deliverAll(world);

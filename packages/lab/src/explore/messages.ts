@@ -44,6 +44,7 @@ export const buildVisitCounted = (id: string): Payload => ({
 });
 export const buildPriceQuoted = (id: string): Payload => ({ type: "price.quoted", id });
 export const buildParcelPacked = (id: string): Payload => ({ type: "parcel.packed", id });
+export const buildParcelReturned = (id: string): Payload => ({ type: "parcel.returned", id });
 
 /** A timer is due this long after the start of its history. */
 export const TIMER_SECONDS = 120;

@@ -9,6 +9,7 @@ import {
   buildNonJsonMessage,
   buildOrderPlaced,
   buildParcelPacked,
+  buildParcelReturned,
   buildPaymentReceived,
   buildPaymentWithTimer,
   buildPriceQuoted,
@@ -75,7 +76,7 @@ export function createRandomScenario(seed: number): Scenario {
   const sent = [1, 2, 3, 4]
     .slice(0, theme === "sales" ? pick(random, 2, 3, 4) : pick(random, 1, 2, 3))
     .flatMap((index) => createRandomMessages(random, index, hasLargeIds, theme));
-  const hasParcel = sent.some(({ events }) => events[0]?.payload.type === "parcel.packed");
+  const hasParcel = sent.some(({ events }) => events[0]?.payload.type.startsWith("parcel."));
   const scenario: Scenario = {
     fifo,
     messages: sent,
@@ -257,7 +258,7 @@ function createRandomMessages(
     ticket,
     sale,
     buildVisitCounted(id),
-    buildParcelPacked(id),
+    index % 2 === 0 ? buildParcelReturned(id) : buildParcelPacked(id),
     buildPriceQuoted(id),
     buildOrderPlaced(id),
     buildOrderPlaced(id, { isSilent: true }),

@@ -9,6 +9,7 @@ import {
   buildNonJsonMessage,
   buildOrderPlaced,
   buildParcelPacked,
+  buildParcelReturned,
   buildPaymentReceived,
   buildPaymentWithTimer,
   buildPriceQuoted,
@@ -519,6 +520,15 @@ const results = {
   "label without SQS": {
     messages: toMessages(buildParcelPacked("e1")),
     turns: [deliver(), startOutage("sqs"), notify(), notify(), endOutages, notify()],
+  },
+  "email after once": {
+    messages: toMessages(buildParcelReturned("e1")),
+    turns: [deliver(), startTwice(notify()), visibilityEnds, notify()],
+  },
+  // Each retry finds the committed row.
+  "email after once, without a mail service": {
+    messages: toMessages(buildParcelReturned("e1")),
+    turns: [deliver(), startOutage("mail"), notify(), notify(), endOutages, notify()],
   },
 } satisfies Record<string, Scenario>;
 

@@ -11,15 +11,16 @@ import { Store } from "./store.ts";
 
 /**
  * `acknowledge` is Lambda's deletion of the messages that a consumer has finished. `shop` is an
- * outside service that sells a new shipping label for each call.
+ * outside service that sells a new shipping label for each call, and `mail` sends an email.
  */
-export type Service = "dynamodb" | "sns" | "sqs" | "postgres" | "shop" | "sleep" | "acknowledge";
+export type Service =
+  "dynamodb" | "sns" | "sqs" | "postgres" | "shop" | "mail" | "sleep" | "acknowledge";
 
 /** A call that waits for its answer. */
 export interface Call {
   readonly process: Process;
   readonly service: Service;
-  /** An SDK command, an SQL statement, an event id for the shop, the message ids to acknowledge, or the time to sleep. */
+  /** An SDK command, an SQL statement, an event id for the shop or an email, the message ids to acknowledge, or the time to sleep. */
   readonly command: unknown;
   /** When the call times out, in epoch milliseconds. */
   readonly until: number;

@@ -77,8 +77,8 @@ export const operate =
     startOperator(world, action);
 
 /**
- * Delivers the latest notification to the subscriber. It prefers that of a `parcel.packed` event,
- * for which the handler does more: it buys a label, and sends an event.
+ * Delivers the latest notification to the subscriber. It prefers that of a parcel, for which the
+ * handler does more: it buys a label, and sends an event.
  */
 export const notify =
   (options: ProcessOptions = {}): Turn =>
@@ -111,7 +111,7 @@ export const quickPausesEnd = wait(7, "the first quick pauses end");
 export const visibilityEnds = wait(limits.visibilitySeconds + 1, "visibility timeouts end");
 
 export const startOutage =
-  (service: "sns" | "sqs" | "dynamodb" | "postgres"): Turn =>
+  (service: "sns" | "sqs" | "dynamodb" | "postgres" | "mail"): Turn =>
   (world) => {
     world.log("world", () => `${service} is down`);
     world.down.add(service);

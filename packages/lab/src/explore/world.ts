@@ -11,7 +11,7 @@ import { checkEffects, checkSqlCommit } from "./judge/effects.ts";
 import { checkInboxRows } from "./judge/inbox.ts";
 import { Judge } from "./judge/judge.ts";
 import { checkDeletion } from "./judge/messages.ts";
-import { checkSubscriberReceipts, sellLabel } from "./judge/subscriber.ts";
+import { acceptEmail, checkSubscriberReceipts, sellLabel } from "./judge/subscriber.ts";
 import { checkTimerWrites } from "./judge/timers.ts";
 import { callSns, callSqs } from "./messaging.ts";
 import {
@@ -346,6 +346,8 @@ export class World extends State {
         return callSqs(this.judge, command, process, response);
       case "shop":
         return sellLabel(this.judge, String(command), process, response.kind !== "lost");
+      case "mail":
+        return acceptEmail(this.judge, String(command));
       case "postgres":
         if (!(command instanceof Statement)) throw new TypeError("Postgres needs a statement");
         if (response.kind === "partial") throw createSqlError(response.code, "injected");

@@ -1,12 +1,10 @@
-import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
-import { intercept, mapItems } from "../decorators.ts";
+import { intercept, mapSubscriberUpdates, onTransaction, onUpdate } from "../decorators.ts";
 import { type Bug, defineBug } from "./bug.ts";
 
-const onUpdate = intercept("dynamodb", UpdateItemCommand);
 const onSend = intercept("sqs", SendMessageBatchCommand);
 
-/** Planted bugs in a subscriber's `remember` and `send`. */
+/** Planted bugs in a subscriber's `once`, `remember` and `send`. */
 export const subscriberBugs: readonly Bug[] = [
   defineBug(
     "erases the remembered result with a new claim",
@@ -43,16 +41,9 @@ export const subscriberBugs: readonly Bug[] = [
     "leaves the remembered result in the receipt",
     "payloads expire",
     "label",
-    mapItems(({ Update, ...other }) =>
-      Update
-        ? {
-            Update: {
-              ...Update,
-              UpdateExpression: Update.UpdateExpression?.replace(", remembered", ""),
-            },
-          }
-        : other,
-    ),
+    mapSubscriberUpdates(({ UpdateExpression }) => ({
+      UpdateExpression: UpdateExpression?.replace(", remembered", ""),
+    })),
   ),
   defineBug(
     "writes the receipt without waiting for send",
@@ -61,6 +52,40 @@ export const subscriberBugs: readonly Bug[] = [
     onSend(async (input, send) => {
       send(input).catch(() => undefined);
       return { Successful: input.Entries?.map(({ Id }) => ({ Id, MessageId: "assumed" })) };
+    }),
+  ),
+  defineBug(
+    "writes the receipt with the rows, although the handler goes on",
+    "steps of a subscriber",
+    "email after once",
+    mapSubscriberUpdates(({ UpdateExpression }) => ({
+      UpdateExpression: UpdateExpression?.includes("once_committed =")
+        ? UpdateExpression.replace("SET ", "SET done_at = :claim, ")
+        : UpdateExpression,
+    })),
+  ),
+  defineBug(
+    "forgets the commit of once with a new claim",
+    "steps of a subscriber",
+    "email after once",
+    onUpdate((input, send) =>
+      send({
+        ...input,
+        UpdateExpression: input.UpdateExpression?.replace("REMOVE #ttl", "$&, once_committed"),
+        // The old item would still tell this attempt of the commit.
+        ReturnValues: input.ReturnValues && "ALL_NEW",
+      }),
+    ),
+  ),
+  defineBug(
+    "notes the commit of once before it writes the rows",
+    "steps of a subscriber",
+    "email after once",
+    onTransaction(async (input, send) => {
+      const [note, ...rows] = input.TransactItems ?? [];
+      if (note?.Update?.TableName !== "SubscriberInbox") return send(input);
+      await send({ TransactItems: [note] });
+      return send({ TransactItems: rows });
     }),
   ),
 ];

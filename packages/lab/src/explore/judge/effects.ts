@@ -23,8 +23,9 @@ export function checkEffects(judge: Judge, changes: readonly Change[], by: Proce
   checkThings(judge, changes, recorded);
   checkSharedWrites(judge, inbox, recorded);
   for (const { table, key, before } of changes) {
-    if (table === "Handled" && before)
-      judge.violate("one effect", `the subscriber handled ${key} twice`);
+    if (table !== "Handled" || before === undefined) continue;
+    const guarantee = judge.isReturned(key) ? "steps of a subscriber" : "one effect";
+    judge.violate(guarantee, `the subscriber wrote the row of ${key} twice`);
   }
 }
 

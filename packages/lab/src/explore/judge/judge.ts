@@ -74,6 +74,8 @@ export class Judge {
   /** Only for events that are sent with `tx`. */
   readonly sendings = new Map<SentEvent, Sending>();
   readonly labels: Label[] = [];
+  /** The ids of the events whose email the mail service has accepted. */
+  readonly emailed = new Set<string>();
   /** By the id of the row. */
   readonly deadLetters = new Map<string, DeadLetter>();
   /** The processes that counted a crash in advance, by message id. */
@@ -142,7 +144,12 @@ export class Judge {
 
   /** For a parcel, the subscriber also buys a label and sends a follow-up. */
   isParcel(eventId: string): boolean {
-    return this.recordings.get(eventId)?.event.payload.type === "parcel.packed";
+    return this.recordings.get(eventId)?.event.payload.type.startsWith("parcel.") ?? false;
+  }
+
+  /** For a returned parcel, the subscriber writes its row first, and then sends an email. */
+  isReturned(eventId: string): boolean {
+    return this.recordings.get(eventId)?.event.payload.type === "parcel.returned";
   }
 
   isResent(eventId: string): boolean {
