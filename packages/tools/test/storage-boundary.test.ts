@@ -36,6 +36,7 @@ const OTHER_REQUESTS = {
   "local/src/faults/": "stands in for DynamoDB",
   "local/src/lambda/table-names.ts": "looks at the app's requests",
   "local/src/system/reset.ts": "deletes whole tables",
+  "local/src/system/subscriber-faults.ts": "looks at a subscriber's requests",
   "operations/src/lookup/event-detail.ts": "business rows",
   "operations/src/lookup/search.ts": "business rows",
   "orders/": "business rows",
