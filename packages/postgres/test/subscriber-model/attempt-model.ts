@@ -9,6 +9,9 @@ export type FollowUp = `${"ship" | "audit"}/${string}`;
 export type Step =
   /** It charges with `once`. If that is refused, it books a debt with a fallback. */
   | "order"
+  /** It charges, and has no fallback. If that is refused, it throws `NotYet`, or the refusal. */
+  | "charge or wait"
+  | "charge or throw"
   /** A further `once`, after `order`. */
   | "second once"
   | "remember"
@@ -90,13 +93,20 @@ export function afterDelivery(before: Model, delivery: Delivery, history: Histor
   return afterAttempt(before, delivery, history);
 }
 
+/** Each makes the notification undelivered at once. */
+const MISTAKES = [
+  "a second once",
+  "a new remember before once",
+  "a return before once",
+  "a changed id at once",
+  "a changed id at the return",
+] as const;
+
 /** Why an attempt ends before its handler does. */
 type Stop =
-  | "a second once"
-  | "a new remember before once"
-  | "a return before once"
-  | "a changed id at once"
-  | "a changed id at the return"
+  | (typeof MISTAKES)[number]
+  | "a refusal that is waited for"
+  | "a refusal that is thrown"
   | "a failed send"
   | "a failed commit";
 
@@ -165,6 +175,14 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
         const result = charge === "refused" ? callOnce("debt") : charge;
         return result === "refused" ? undefined : result;
       }
+      case "charge or wait":
+      case "charge or throw": {
+        const result = callOnce("charge");
+        if (result !== "refused") return result;
+        return step === "charge or wait"
+          ? "a refusal that is waited for"
+          : "a refusal that is thrown";
+      }
       case "second once":
         return "a second once";
       case "remember":
@@ -189,12 +207,16 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
   const hasReturned = stop === undefined && !hasCrashed && ["return", "no receipt"].includes(end);
   if (hasReturned && isBehind) stop = "a return before once";
   else if (hasReturned && hasChangedId()) stop = "a changed id at the return";
-  if (stop) features.push(stop);
+  if (stop) features.push(stop, `${stop} with ${assumed ?? "no row"}`);
   if (wanted.length > sent.length && isBehind) features.push("a held send is dropped");
 
   const hasReceipt = hasReturned && stop === undefined && end === "return";
-  const isFinal = stop ? !stop.startsWith("a failed") : end === "GiveUp" && !hasCrashed;
-  const hasWaited = stop === undefined && !hasCrashed && end === "NotYet";
+  const isFinal = stop
+    ? MISTAKES.some((mistake) => mistake === stop)
+    : end === "GiveUp" && !hasCrashed;
+  const hasWaited = stop
+    ? stop === "a refusal that is waited for"
+    : end === "NotYet" && !hasCrashed;
   if (hasCrashed) assumed = assumedAfterCrash;
   else known = [...known, ...sent];
   return {

@@ -78,13 +78,15 @@ export async function playAttempts(
     const crash = () => crashes && faults.injected.add("crash");
     let hasLostSqlCommit = () => false;
 
-    async function order({ once }: HandlerContext): Promise<void> {
+    async function charge(step: Step, { once }: HandlerContext): Promise<void> {
       try {
         commits.isArmed = hasFunds;
         await once(buildWrites("charge", hasFunds));
         told.push("charge");
       } catch (error) {
         if (!(error instanceof WriteRefused && error.isFinal)) throw error;
+        if (step === "charge or throw") throw error;
+        if (step === "charge or wait") throw new NotYet("No funds");
         commits.isArmed = true;
         await once(buildWrites("debt", true));
         told.push("debt");
@@ -92,7 +94,7 @@ export async function playAttempts(
     }
 
     async function take(step: Step, context: HandlerContext): Promise<unknown> {
-      if (step === "order") return order(context);
+      if (step === "order" || step.startsWith("charge")) return charge(step, context);
       if (step === "second once") return context.once(buildWrites("second", true));
       if (step === "remember") return context.remember(() => ++paidCalls);
       if (step === "email") return ++emails;

@@ -527,7 +527,14 @@ const steps: fc.Arbitrary<attempts.Step[]> = fc
       maxLength: 4,
     }),
     fc.nat(4),
-    fc.constantFrom<attempts.Step[]>(...Array(9).fill(["order"]), [], [], ["order", "second once"]),
+    fc.constantFrom<attempts.Step[]>(
+      ...Array(9).fill(["order"]),
+      [],
+      [],
+      ["order", "second once"],
+      ["charge or wait"],
+      ["charge or throw"],
+    ),
   )
   .map(([others, position, calls]) => others.toSpliced(position, 0, ...calls));
 
@@ -565,6 +572,8 @@ const ATTEMPT_FEATURES = [
   "a return before once",
   "a second once",
   "a delivery after a second once",
+  "a refusal that is waited for with debt",
+  "a refusal that is thrown with debt",
   "a failed send",
   "a copy after the receipt",
 ];
