@@ -115,6 +115,14 @@ describe("the list", () => {
     });
   });
 
+  test("shows the end of a long delay as the next attempt, and not the early delivery", async () => {
+    const now = world.clock();
+    const inHours = (hours: number) => isoTime(now + hours * 60 * MINUTE);
+    const hidden = { next_at: inHours(11), paused_until: inHours(11), expires_at: inHours(12) };
+    await save(buildRetry("A", { ...hidden, granted_until: inHours(24) }));
+    expect((await world.get("/retrying")).items).toMatchObject([{ next_at: inHours(24) }]);
+  });
+
   test("is filtered by reader, reason, type, group and a part of the id", async () => {
     await save(
       buildRetry("order-10532", NOT_YET),

@@ -107,6 +107,18 @@ test.each([
   expect(messaging.hiddenIn(messaging.events)[0]?.changedSeconds() ?? 1).toBe(seconds);
 });
 
+test("with --once, the next delivery calls load() in spite of RetryAfter", async () => {
+  const app = { ...giftsApp, subscribers: {} };
+  const { system, stop } = await startWhole({ ...pauses, quickRetries: false, app });
+  onTestFinished(stop);
+  const reasons: unknown[] = [];
+  system.onOutcome(({ why }) => reasons.push(why));
+  const price = { type: "price.changed", data: { id: "limited" } };
+  const { clients, messaging } = system;
+  await sendMessages(clients.sqs, messaging.events.url, [toMessage(JSON.stringify(price))]);
+  await expect.poll(() => reasons.slice(0, 2)).toEqual(["load_failed", "load_failed"]);
+});
+
 test("a moved clock does not give the message of a running function to another", async () => {
   const { system, stop } = await startWhole({ ...pauses, app: giftsApp });
   onTestFinished(stop);

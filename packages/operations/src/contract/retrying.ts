@@ -70,7 +70,7 @@ export const RetryingEvent = z
     attempts: Whole.describe("SQS's receives of the message."),
     first_at: Instant.describe("The first attempt that is known."),
     last_at: Instant,
-    next_at: Instant.describe("From then on, SQS can deliver it again."),
+    next_at: Instant.describe("From then on, it can be tried again."),
     deadline: Instant.describe("At about this time it becomes a dead letter, or undelivered."),
     message_group_id: PayloadText.optional().describe("On a FIFO queue. For operators."),
     holds_group: z

@@ -1,5 +1,6 @@
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { Stored } from "@todoke/core/ops/table";
+import { nextAttemptOf } from "@todoke/core/retrying/rows";
 import type { OperationsContext } from "../base/context.ts";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
@@ -8,7 +9,7 @@ import type { Reader } from "./readers.ts";
 
 export function toRetryingEvent(row: Stored<RetryColumns>, reader: Reader): c.RetryingEvent {
   const { message_id, event_id, event_type, reason, dependency, attempts } = row;
-  const { first_at, last_at, next_at, deadline, error, waits_for, message_group_id } = row;
+  const { first_at, last_at, deadline, error, waits_for, message_group_id } = row;
   return {
     id: `${reader.name} ${row.id}`,
     reader: reader.name,
@@ -20,7 +21,7 @@ export function toRetryingEvent(row: Stored<RetryColumns>, reader: Reader): c.Re
     attempts,
     first_at,
     last_at,
-    next_at,
+    next_at: nextAttemptOf(row),
     deadline,
     holds_group: holdsGroup(row),
     error,

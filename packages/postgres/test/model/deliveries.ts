@@ -138,7 +138,7 @@ async function deliver(
   })[],
   time: number,
   faults: Faults,
-  /** By message and event: the end of each delay that was asked for in a delivery without faults. */
+  /** By message and event: the end of each delay whose retry row could be written. */
   dueTimes: Map<string, number>,
   onTransaction: OnTransaction | undefined,
 ): Promise<readonly string[]> {
@@ -209,12 +209,19 @@ async function deliver(
     faults.down?.length ||
     faults.transactions?.some(Boolean);
   if (!hasFaults) await checkRetryRows(aws, batch, result, time);
-  for (const { messageId, eventId = "", thrown } of hasFaults ? [] : result.events) {
+  const savedRows = (await aws.rows.all("Ops")).filter(
+    ({ last_at }) => Date.parse(`${last_at}`) === time,
+  );
+  for (const { messageId, eventId = "", thrown } of result.events) {
+    if (!(thrown?.error instanceof RetryAfter)) continue;
     // Each copy of an event in one message has its own delay.
-    const isOnlyCopy =
-      result.events.filter((one) => one.messageId === messageId && one.eventId === eventId)
-        .length === 1;
-    if (thrown?.error instanceof RetryAfter && isOnlyCopy)
+    const copies = result.events.filter(
+      (one) => one.messageId === messageId && one.eventId === eventId,
+    );
+    const isSaved = savedRows.some(
+      (row) => row.message_id === messageId && row.event_id === eventId,
+    );
+    if (isSaved && copies.length === 1)
       dueTimes.set(`${messageId} ${eventId}`, time + (faults.retryAfter?.[eventId] ?? 0) * 1_000);
   }
   return calls.hasCrashed() ? batch.map(({ id }) => id) : result.failedMessageIds;

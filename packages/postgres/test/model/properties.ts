@@ -93,7 +93,7 @@ const faultsOfDelivery: fc.Arbitrary<Faults> = fc.record(
   {
     calls: fc.array(fc.tuple(fc.nat(24), callFault), { maxLength: 4 }).map(Object.fromEntries),
     down: fc.subarray(["Publish", "SendMessage", "TodokeDeadLetters", '"Ops"'], { maxLength: 1 }),
-    retryAfter: fc.dictionary(fc.constantFrom(..."123456789ABC"), fc.constantFrom(1, 60, 3_600)),
+    retryAfter: fc.dictionary(fc.constantFrom(..."123456789ABC"), fc.constantFrom(1, 3_000, 7_000)),
     sql: fc.record({
       at: fc.constantFrom(/begin/i, /purses/, /commit/i),
       fault: fc.constantFrom("disconnect", "lose-answer"),

@@ -1,6 +1,6 @@
 // Sorts the retrying events for the overview's rules: into failures, waits (the event waits on
 // purpose) and pauses (the handler threw `RetryAfter`).
-import { hasAskedForPause, isWait } from "@todoke/core/retrying/rows";
+import { hasAskedForPause, isWait, nextAttemptOf } from "@todoke/core/retrying/rows";
 import {
   type EarlierAttempt,
   type ErrorFields,
@@ -75,13 +75,13 @@ export function summarizeFailures(failures: readonly FailedRetry[]): Failing {
   const first = failures.reduce((a, b) => (a.failing_since <= b.failing_since ? a : b));
   const errors = failures.filter((row) => !hasAskedForPause(row));
   const example = findLastTried(selectExampleRows(errors.length > 0 ? errors : failures));
-  const lastDue = failures.reduce((a, b) => (a.next_at >= b.next_at ? a : b));
+  const lastDue = failures.reduce((a, b) => (nextAttemptOf(a) >= nextAttemptOf(b) ? a : b));
   return {
     since: first.failing_since,
     failed_at: findLastTried(failures).last_at,
     error: example.error ?? example.reason,
     ...toErrorFields(example.error_facts),
-    ...(errors.length === 0 && { paused_until: lastDue.next_at }),
+    ...(errors.length === 0 && { paused_until: nextAttemptOf(lastDue) }),
   };
 }
 
