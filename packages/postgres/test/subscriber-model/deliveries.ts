@@ -42,6 +42,9 @@ import { clientOf, createQueue } from "./queues.ts";
 import { createRace } from "./race.ts";
 
 /** What goes wrong in one delivery to the subscriber. */
+/** So the delivery of the next turn is early. */
+const DELAY_SECONDS = 300;
+
 export interface Turn {
   readonly faults?: Faults;
   /** The handler's mail fails for these ids. */
@@ -96,6 +99,8 @@ function createSystem(world: SqlWorld, pool: pg.Pool, run: Run) {
     consumerFaults: run.consumerFaults.values(),
     /** By event id. */
     labels: new Map<string, string>(),
+    /** By event id: the end of each delay that was asked for in a turn without a fault of DynamoDB. */
+    dueTimes: new Map<string, number>(),
     sent: new Set<string>(),
     /** The first refusal of each follow-up. */
     refusedIn: new Map<string, { readonly messageId: string; readonly at: number }>(),
@@ -155,7 +160,7 @@ async function runUntilEmpty(
     for (const { record, notification, outcome } of await deliverToSubscriber(system, turn ?? {})) {
       if (turn || outcome.kind !== "given-back") continue;
       expect(outcome.why, `an outage without a fault: ${outcome.error}`).not.toBe("unavailable");
-      if (outcome.why === "claimed" || outcome.why === "behind_a_failure") continue;
+      if (["claimed", "behind_a_failure", "delayed"].includes(outcome.why)) continue;
       tries.set(record.messageId, (tries.get(record.messageId) ?? 0) + 1);
       if (tries.get(record.messageId) !== TRIES) continue;
       moved.set(record.messageId, `${notification?.eventId} ${outcome.why}`);
@@ -230,6 +235,8 @@ async function deliverToSubscriber(
           ({ eventId, body }, context) => {
             if (context.attempt !== receiveCount(record))
               mistakes.push(`${eventId} has a wrong attempt`);
+            if (time.now < (system.dueTimes.get(eventId) ?? 0))
+              mistakes.push(`${eventId} is handled before its delay has ended`);
             // toMessage() has made this body.
             return (system.run.handlers?.[eventId] ?? handle)(
               body as Notification,
@@ -242,6 +249,7 @@ async function deliverToSubscriber(
           {
             messageId: record.messageId,
             attempt: receiveCount(record),
+            delaying: { mode: "waits", check: async () => undefined },
             moveToUndelivered: (error) => moveToUndelivered(record, error, timeLeft, sqs),
           },
         ),
@@ -254,7 +262,10 @@ async function deliverToSubscriber(
   for (const { body } of events.records()) system.sent.add(JSON.parse(body).data.id);
 
   expect(mistakes).toEqual([]);
-  for (const { outcome } of handled) {
+  const hasFaults = calls.injected.size > 0 || Boolean(faults.down?.length);
+  for (const { notification, outcome } of handled) {
+    if (notification && outcome.thrown?.error instanceof RetryAfter && !hasFaults)
+      system.dueTimes.set(notification.eventId, time.now + DELAY_SECONDS * 1_000);
     features.add("why" in outcome ? outcome.why : outcome.kind);
     const forOnError = outcome.thrown ? errorText(outcome.thrown.error) : "";
     expect(forOnError, "what onError gets").not.toContain("ReceiptNotWritten");
@@ -309,10 +320,10 @@ function outsideOf(
     hasJar: async (jar) => (await aws.rows.get("Jars", { jar })) !== undefined,
     mail() {
       if (!noMail.includes(id)) return;
-      // `RetryAfter` changes only the pause, so the model needs no rule for it.
+      // `RetryAfter` changes only the time of the next attempt, so the model needs no rule for it.
       if (Number(id) % 2 === 0) throw new Error("The mail service answered 503");
       features.add("RetryAfter");
-      throw new RetryAfter(60);
+      throw new RetryAfter(DELAY_SECONDS);
     },
   };
 }

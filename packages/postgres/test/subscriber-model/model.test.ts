@@ -328,7 +328,7 @@ const FEATURES = [
   ...["done", "skipped", "given-up", "not_yet", "handler_failed", "unavailable"],
   ...["fail", "lose answer", "repeat", "conflict", "crash", "a fault in the consumer"],
   ...["used_once", "used_remember"],
-  "RetryAfter",
+  ...["RetryAfter", "delayed"],
   "a remembered result",
   "a row in Postgres",
   "a second once after a refusal",
