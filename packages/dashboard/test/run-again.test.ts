@@ -261,6 +261,7 @@ test("the warning adds up the pages of a preview, and fits a phone in Japanese",
         evidence: cursor ? "unreadable" : "removed",
         count: 1,
       },
+      { subscriber: "Half", event_type: "rode", evidence: "receipts", unfinished: true, count: 1 },
     ];
     const next_cursor = cursor ? undefined : "second";
     await route.fulfill({ json: { ...answer, former_subscribers, next_cursor } });
@@ -268,7 +269,7 @@ test("the warning adds up the pages of a preview, and fits a phone in Japanese",
   await ofMail(page).getByRole("button", { name: "再送…" }).click();
   await says(
     page.getByRole("dialog").getByRole("alert"),
-    /Points.*rode \(4\) Old（削除済み）.*rode \(1\) Old.*読み取りに失敗.*rode \(1\)/,
+    /Points.*rode \(4\) Old（削除済み）.*rode \(1\) Half.*未完了.*rode \(2\) Old.*読み取りに失敗.*rode \(1\)/,
   );
   await expectAccessible(page);
 });
