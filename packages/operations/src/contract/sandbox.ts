@@ -3,6 +3,7 @@
 import { z } from "@hono/zod-openapi";
 import { EventId, Whole } from "./common.ts";
 import { Event } from "./events.ts";
+import { PublicText } from "./visibility.ts";
 
 export const SandboxSettings = z
   .object({
@@ -21,18 +22,16 @@ export const SandboxSettings = z
       .min(0)
       .max(1)
       .describe("Share of the consumer's transactions that get a conflict."),
-    failing_subscriber: z
-      .string()
-      .describe(
-        "One of `subscribers`, or empty. Its notifications fail, and are undelivered within a minute.",
-      ),
+    failing_subscriber: PublicText.describe(
+      "One of `subscribers`, or empty. Its notifications fail, and are undelivered within a minute.",
+    ),
     demo_events: z.boolean().describe("Demo events are sent continuously."),
   })
   .openapi("SandboxSettings");
 export type SandboxSettings = z.infer<typeof SandboxSettings>;
 
 export const Sandbox = SandboxSettings.extend({
-  subscribers: z.array(z.string()).describe("The subscribers that are running."),
+  subscribers: z.array(PublicText).describe("The subscribers that are running."),
   has_demo: z.boolean().describe("The app can generate demo events."),
   refuse_republishes: z
     .boolean()
