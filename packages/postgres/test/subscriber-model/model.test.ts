@@ -2,6 +2,7 @@
 // TODOKE_TEST_SEED and TODOKE_TEST_RUNS try more.
 import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
+import { NotYet } from "@todoke/core";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { tables } from "@todoke/testing/domain";
 import * as fc from "fast-check";
@@ -913,3 +914,27 @@ test.each([
   const { afterReplay } = await deliverAll(world, pool, run);
   expect(afterReplay).toMatchObject({ rows: { "sql/a": 5 }, undelivered: ["1 handler_failed"] });
 });
+
+test.each([
+  ["add", "c"],
+  ["sqlAdd", "sql/c"],
+] as const)(
+  "a decline stays if a retry waits before its committed fallback %s",
+  async (debt, row) => {
+    let attempts = 0;
+    const handler: typeof handle = (one, { once, remember }) =>
+      once(writes.withdraw(one, pool)).catch(async () => {
+        attempts += 1;
+        if (attempts === 2) throw new NotYet("Too few coins");
+        await remember(() => "declined");
+        await once(writes[debt]({ ...one, jar: "c" }, pool));
+        if (attempts === 1) throw new Error("The mail service answered 503");
+      });
+    const notifications = [PLAIN, refillOf("add", "a")];
+    const run = { ...STORY, rows: ONE_COIN, notifications, handlers: { 1: handler } };
+    const { beforeDeploy, afterReplay } = await deliverAll(world, pool, run);
+    expect(beforeDeploy.undelivered).toEqual(["1 not_yet"]);
+    expect(afterReplay).toMatchObject({ rows: { a: 5, [row]: 3 }, undelivered: [] });
+    expect(attempts).toBe(3);
+  },
+);
