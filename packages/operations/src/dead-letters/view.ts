@@ -8,13 +8,13 @@ import { readMessages } from "@todoke/core/dead-letters/table";
 import { createReadOptions, findReceipts } from "@todoke/core/inbox/reads";
 import { listDeploys } from "@todoke/core/ops/deploys";
 import { findDeployBefore } from "../activity/deploys.ts";
+import { addCommittedRows, type SubscriberEvent } from "../base/committed-rows.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, hasRole } from "../contract/caller.ts";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import { computeEventState, readRows } from "../events/events.ts";
-import { addCommittedRows, type SubscriberEvent } from "../lookup/committed-rows.ts";
 import { wasSentAgain } from "./receipts.ts";
 
 interface RecordedEvent {

@@ -1,10 +1,10 @@
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { Stored } from "@todoke/core/ops/table";
 import { nextAttemptOf } from "@todoke/core/retrying/rows";
+import { addCommittedRows } from "../base/committed-rows.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
-import { addCommittedRows } from "../lookup/committed-rows.ts";
 import type { Reader } from "./readers.ts";
 
 export function toRetryingEvent(row: Stored<RetryColumns>, reader: Reader): c.RetryingEvent {

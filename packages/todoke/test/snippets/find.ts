@@ -13,7 +13,7 @@ export interface Snippet {
 
 /** Inline code that is a value in an answer, or an option of another tool. */
 const NOT_OURS =
-  /^(\{ id|canceled|casing|dev|errorCachingMinTtl|extensionsToTreatAsEsm|nodeLinker|omitted|partialResponses|prepare|protect): /;
+  /^(\{ id|canceled|casing|dev|errorCachingMinTtl|extensionsToTreatAsEsm|nodeLinker|omitted|once_repeated|partialResponses|prepare|protect|stored_rows): /;
 
 /** @param patterns of files, from the repository's root */
 export const findSnippets = (patterns: string[], finder: typeof inSource): Snippet[] =>

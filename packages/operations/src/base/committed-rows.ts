@@ -3,11 +3,11 @@
 // stores no error.
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findStoredRows } from "@todoke/core/subscriber/stored-rows";
-import type { OperationsContext } from "../base/context.ts";
-import { withDeadline } from "../base/deadline.ts";
-import { openSubscriberInbox } from "../base/subscriber-inbox.ts";
-import { listSubscriptions } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
+import type { OperationsContext } from "./context.ts";
+import { withDeadline } from "./deadline.ts";
+import { openSubscriberInbox } from "./subscriber-inbox.ts";
+import { listSubscriptions } from "./subscriptions.ts";
 
 /** The lists that show this are needed most during an outage, so they do not wait long for it. */
 const READ_MILLISECONDS = 3_000;
