@@ -49,7 +49,7 @@ test("after a handler's receipt, a rejection has an alert, and an exception has 
     const folder = ${JSON.stringify(new URL("../subscriber/", import.meta.url))};
     const { Attempt } = await import(folder + "attempt.ts");
     const { runHandler } = await import(folder + "handler.ts");
-    const attempt = new Attempt({}, ({ isOnlyLogged }) => console.log(isOnlyLogged ? "log" : "alert"));
+    const attempt = new Attempt({ sentBefore: { sent: [], sent_count: 0 } }, ({ isOnlyLogged }) => console.log(isOnlyLogged ? "log" : "alert"));
     await runHandler(() => void [setTimeout(async () => fail(), 1), setTimeout(fail, 2)], attempt, String);
     attempt.end(true);`);
   expect(stdout).toBe("alert\nlog\n");

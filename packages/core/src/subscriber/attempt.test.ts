@@ -1,11 +1,13 @@
 import { expect, test, vi } from "vitest";
 import { Attempt } from "./attempt.ts";
 
+const claim = { sentBefore: { sent: [], sent_count: 0 }, noteStep() {} } as never;
+
 test.each(["once", "send"] as const)(
   "%s() after the receipt does nothing, and warns",
   async (name) => {
     const [warn, work] = [vi.fn(), vi.fn()];
-    const attempt = new Attempt({} as never, warn);
+    const attempt = new Attempt(claim, warn);
     await attempt.close();
     attempt.end(true);
     const cause = `${name}() was called after the handler had returned, and did nothing`;
@@ -18,7 +20,7 @@ test.each(["once", "send"] as const)(
 );
 
 test("a handler may catch the error of a call in remember(), and go on", async () => {
-  const attempt = new Attempt({} as never, vi.fn());
+  const attempt = new Attempt(claim, vi.fn());
   await attempt.step("remember", () => Promise.reject(new Error("Declined"))).catch(() => {});
   await attempt.close();
   expect(attempt.state).toMatchObject({ phase: "closing", failure: undefined });

@@ -4,11 +4,12 @@
 import { isJsonObject } from "../base/json.ts";
 import { utf8Bytes } from "../base/text.ts";
 import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
+import type { OuterStep } from "../hooks/inside-step.ts";
 import type { FollowUp } from "../sending/follow-up.ts";
 
 export interface StoredFollowUp extends FollowUp {
-  /** It was sent with `tx`, or inside `remember`. A retry can skip the code that has sent it. */
-  readonly skippable?: true;
+  /** The step whose function has sent it, which a retry can skip. `sql` means that it had `tx`. */
+  readonly inside?: OuterStep;
 }
 
 export interface FollowUps {

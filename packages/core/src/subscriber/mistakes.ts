@@ -20,6 +20,7 @@ export const mistakes = {
     `${describeEarlierRows(rows)}, but this attempt has a new remember() before that call. It could contradict the rows, so it did not run. Let the handler reach once() first and send it again, or ${BY_HAND}`,
   otherDatabase: (rows: OnceRows) =>
     `${describeEarlierRows(rows)} in Postgres, but this attempt passed DynamoDB writes. They are not written. Pass the transaction() and send it again, or ${BY_HAND}`,
+  otherPath: `An earlier attempt has committed the rows of once(), but this attempt would send other events before that call. They could contradict the rows, so they were not sent. Put the read that decides this into remember(), and ${BY_HAND}`,
   changedId: (type: string, place: string) =>
     `A retry would send ${type} with another id than before, and the consumer would apply both. It was not sent. Build the id only from the notification and the result of remember(). Then ${BY_HAND}, or remove the attribute sent from ${place} to send the new id too`,
   nestedStep: (name: string, outer: OuterStep) =>

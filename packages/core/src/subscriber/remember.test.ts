@@ -4,7 +4,10 @@ import { createRemember } from "./remember.ts";
 
 function memory(store: () => Promise<void>, timeLeft = 30_000) {
   const pauses = { sleep: async () => {}, random: () => 0 };
-  const attempt = new Attempt({ noteStep() {}, store } as never, vi.fn());
+  const attempt = new Attempt(
+    { noteStep() {}, store, sentBefore: { sent: [], sent_count: 0 } } as never,
+    vi.fn(),
+  );
   return { remember: createRemember(attempt, () => timeLeft, pauses) };
 }
 

@@ -194,6 +194,7 @@ const boundaries: [name: string, Cross, Forms][] = [
       // `remember` uses only these fields of a claim.
       const claim = {
         remembered: undefined,
+        sentBefore: { sent: [], sent_count: 0 },
         noteStep() {},
         store: async () => {},
       } as unknown as NotificationClaim;

@@ -164,6 +164,17 @@ test("a committed fallback keeps its refusal, also after NotYet", async () => {
   expect([paths, await yenOf("a")]).toEqual([["created", "created"], [10]]);
 });
 
+test.each(["SET yen = yen + :ten", "SET wallet.yen = :ten"])(
+  "%s is retried until another event has written the row",
+  async (UpdateExpression) => {
+    const update: Handler = ({ once }) =>
+      once(add("a").map(({ Update }) => ({ Update: { ...Update, UpdateExpression } })));
+    expect(await deliver(update)).toMatchObject({ kind: "given-back" });
+    await world.rows.put("Rows", { ...keyOf("a"), yen: 0, wallet: {} });
+    expect(await deliver(update)).toEqual(DONE);
+  },
+);
+
 describe("a second once()", () => {
   test.each<[string, Handler]>([
     ["in turn", ({ once }) => once(add("a")).then(() => once(add("b")))],
@@ -211,6 +222,22 @@ describe("a retry after the commit", () => {
     expect(await deliver(handler)).toMatchObject(undelivered(text));
     expect(sent).toEqual([]);
     expect([await deliver(charge), await yenOf("a")]).toEqual([DONE, [10]]);
+  });
+
+  test.each([
+    ["an error", fail],
+    ["NotYet", () => Promise.reject(new NotYet("Later"))],
+  ])("and %s does not decline on its way to another once()", async (_, end) => {
+    const declined = defineEvent({ type: "declined", schema: z.string(), eventId: (id) => id });
+    const handler: Handler = async ({ once, send }) => {
+      const isOverLimit = (await yenOf("a"))[0] !== undefined;
+      await send(isOverLimit ? declined : coupon, isOverLimit ? "declined" : "paid");
+      await once(add(isOverLimit ? "declines" : "a"));
+      await send(declined, "statement");
+    };
+    await deliver((context) => handler(context).then(end));
+    expect(await deliver(handler)).toMatchObject(undelivered("other events before that call"));
+    expect(sent).toEqual(["paid", "statement"]);
   });
 
   test("sends its held events in order when it reaches once()", async () => {
@@ -281,6 +308,15 @@ describe("a retry's follow-up", () => {
     await deliver(thenFail(first));
     const outcome = await deliver((it) => first(it).then(() => sending("b")(it)));
     expect([outcome, sent]).toEqual([DONE, ["a", "b"]]);
+  });
+
+  test("with another id is not sent from a remember() that runs again", async () => {
+    await deliver((it) => it.remember(() => sending("random-1")(it).then(fail)));
+    expect(await deliver((it) => it.remember(() => sending("random-2")(it)))).toMatchObject(
+      undelivered("coupon with another id"),
+    );
+    const outcome = await deliver((it) => it.remember(() => sending("new", "random-1")(it)));
+    expect([outcome, sent]).toEqual([DONE, ["random-1", "new", "random-1"]]);
   });
 
   test("may have another id when an admin repeats the handler", async () => {
