@@ -97,8 +97,12 @@ async function findEarlyEvents(
 export async function decideDelays(entries: readonly Entry[], context: Context): Promise<void> {
   const checkDelay = createDelayCheck(context, context.timeLeft);
   for (const entry of entries) {
-    const { outcome, record } = entry;
-    if (outcome?.kind !== "given-back") continue;
+    if (entry.outcome?.kind !== "given-back") continue;
+    const { record, decision } = entry;
+    // A lookup after `load()` may have failed too, or the time has run out. The delay still counts.
+    const loaded = decision?.result;
+    const hasAsked = loaded?.kind === "given-back" && requestedPauseOf(loaded.thrown?.error);
+    const outcome = hasAsked ? loaded : entry.outcome;
     const { error, facts, thrown } = outcome;
     const pause = outcome.why === "load_failed" ? requestedPauseOf(thrown?.error) : undefined;
     const not_before = pause ? computeNotBefore(pause, context.clock()) : outcome.not_before;

@@ -404,6 +404,16 @@ describe("long delays and waits", () => {
     expect(loads).toEqual({ a: [0, 600] });
   });
 
+  test("the delay holds if the lookup after load() fails", async () => {
+    plans.set("a", () => {
+      world.faults.add({ operation: "BatchGetItem", fault: { kind: "refuse" } });
+      throw new RetryAfter(600);
+    });
+    await start()(message("a"));
+    world.faults.clear();
+    expect(await start()(again("a"))).toEqual(["delayed"]);
+  });
+
   test("each event of a message has its own delay", async () => {
     askOnce("a", DAY);
     askOnce("b", 3_600);
