@@ -4,6 +4,8 @@ import type { OuterStep } from "../hooks/inside-step.ts";
 import type { OnceRows } from "./stored-rows.ts";
 
 const BY_HAND = "finish the work by hand and discard the notification";
+const FOR_LATER =
+  "remember() around the deciding read prevents this, but only for later notifications";
 
 const describeEarlierRows = ({ isCommitted }: OnceRows): string =>
   `An earlier attempt ${isCommitted ? "has" : "may have"} committed the rows of once()`;
@@ -15,12 +17,12 @@ export const mistakes = {
   secondOnceAfterSuperseded:
     "once() was called a second time, and wrote nothing. The first call was superseded. Pass all writes to one call",
   onceNotReached: (rows: OnceRows) =>
-    `${describeEarlierRows(rows)}, but this attempt returned without that call. So the work after once() may be missing. Let the handler reach once() and send it again, or ${BY_HAND}. Put a read that decides this into remember()`,
+    `${describeEarlierRows(rows)}, but this attempt returned without that call. So the work after once() may be missing. Let the handler reach once(), also if it finds its own rows, and send it again. Or ${BY_HAND}. ${FOR_LATER}`,
   rememberBeforeOnce: (rows: OnceRows) =>
     `${describeEarlierRows(rows)}, but this attempt has a new remember() before that call. It could contradict the rows, so it did not run. Let the handler reach once() first and send it again, or ${BY_HAND}`,
   otherDatabase: (rows: OnceRows) =>
     `${describeEarlierRows(rows)} in Postgres, but this attempt passed DynamoDB writes. They are not written. Pass the transaction() and send it again, or ${BY_HAND}`,
-  otherPath: `An earlier attempt has committed the rows of once(), but this attempt would send other events before that call. They could contradict the rows, so they were not sent. Put the read that decides this into remember(), and ${BY_HAND}`,
+  otherPath: `An earlier attempt has committed the rows of once(), but this attempt would send other events before that call. They could contradict the rows, so they were not sent. Let it send the same events as before and send it again, or ${BY_HAND}. ${FOR_LATER}`,
   changedId: (type: string, place: string) =>
     `A retry would send ${type} with another id than before, and the consumer would apply both. It was not sent. Build the id only from the notification and the result of remember(). Then ${BY_HAND}, or remove the attribute sent from ${place} to send the new id too`,
   nestedStep: (name: string, outer: OuterStep) =>
