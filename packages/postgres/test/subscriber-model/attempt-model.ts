@@ -100,6 +100,7 @@ const MISTAKES = [
   "a return before once",
   "a changed id at once",
   "a changed id at the return",
+  "other events before once",
 ] as const;
 
 /** Why an attempt ends before its handler does. */
@@ -124,6 +125,10 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
   const sent: FollowUp[] = [];
   const features = [...before.features];
 
+  /** The retry has sent a new event before its committed `once`. */
+  let hasNewEventFirst = false;
+  const isOnOtherPath = () => hasNewEventFirst && before.known.some((old) => !wanted.includes(old));
+
   const hasChangedId = () =>
     !before.mayChangeIds &&
     wanted.some(
@@ -135,7 +140,7 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
   /** Sends the wanted events in their order, unless one of them could contradict an earlier attempt. */
   function sendUnlessHeld(): Stop | undefined {
     const waiting = wanted.slice(sent.length);
-    if (isBehind || hasChangedId() || waiting.length === 0) return undefined;
+    if (isBehind || hasChangedId() || isOnOtherPath() || waiting.length === 0) return undefined;
     if (isSqsDown) return "a failed send";
     sent.push(...waiting);
     return undefined;
@@ -151,7 +156,7 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
     const isSql = databases[row] === "Postgres";
     const isRefused = rows.length === 0 && row === "charge" && !hasFunds;
     if (isSql) [assumed, assumedAfterCrash, known] = [row, row, [...known, ...sent]];
-    if (isRefused) assumed = undefined;
+    if (isRefused) [assumed, hasNewEventFirst] = [undefined, false];
     else if (rows.length > 0) features.push(`a retry skips its rows in ${databases[row]}`);
     else {
       if (commitFault !== "not arrived")
@@ -195,6 +200,7 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
       default: {
         const wasInDoubt = hasChangedId();
         wanted.push(step);
+        hasNewEventFirst ||= isBehind && !before.known.includes(step);
         if (wasInDoubt && !hasChangedId()) features.push("a new id is held until the earlier one");
         return sendUnlessHeld();
       }
@@ -207,6 +213,7 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
   const hasReturned = stop === undefined && !hasCrashed && ["return", "no receipt"].includes(end);
   if (hasReturned && isBehind) stop = "a return before once";
   else if (hasReturned && hasChangedId()) stop = "a changed id at the return";
+  else if (hasReturned && isOnOtherPath()) stop = "other events before once";
   if (stop) features.push(stop, `${stop} with ${assumed ?? "no row"}`);
   if (wanted.length > sent.length && isBehind) features.push("a held send is dropped");
 

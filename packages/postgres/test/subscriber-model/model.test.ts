@@ -559,6 +559,7 @@ const attemptHistories: fc.Arbitrary<attempts.History> = fc.record({
 });
 
 const ATTEMPT_FEATURES = [
+  "other events before once",
   ...DATABASES.flatMap((database) => [
     `a retry skips its rows in ${database}`,
     ...["not arrived", "lost answer", "late"].map((fault) => `${fault} in ${database}`),
