@@ -151,7 +151,7 @@ test("the route answers 500 if the component is not linked, so that the caller r
 });
 
 test("each mail is sent once, although Resend's SDK returns a 429 and a lost answer as values", async () => {
-  const key = expect.stringMatching(/^local\/[\da-f-]{36}\/sales$/);
+  const key = expect.stringMatching(/^[\da-f-]{36}\/sales$/);
   await expect
     .poll(() => mailer.mailsTo("sales@example.com"), patiently)
     .toMatchObject(ids.map((id) => ({ text: `Invoice ${id} is paid`, key, requests: 3 })));

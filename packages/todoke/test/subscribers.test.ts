@@ -208,9 +208,9 @@ test("one label is bought although the mail fails ten times and processes are ki
   await republish("O-1");
   await drained();
 
-  // The UUID of "Shipping/O-1": the subscriber has its name from `subscribe`.
+  // The UUID of "Shipping/O-1" in the stage shop/local: the subscriber has its name from `subscribe`.
   expect(callsTo("/labels", "O-1")).toMatchObject([
-    { key: "local/d5387ca4-b009-5e53-a22b-7b30689b2738/label" },
+    { key: "0e307465-4415-5ef5-a7a1-323577178038/label" },
   ]);
   expect(callsTo("/mails", "").map(({ body }) => JSON.parse(body))).toEqual(
     Array(11).fill({ to: "hanako@example.com", text: "https://track.example/1" }),
