@@ -19,6 +19,7 @@ export interface EntityIndex {
 }
 
 interface EntitySchema {
+  readonly model?: { readonly entity?: string };
   readonly attributes?: Readonly<Record<string, { readonly field?: string }>>;
   readonly indexes?: Readonly<Record<string, EntityIndex>>;
 }

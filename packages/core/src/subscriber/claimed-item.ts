@@ -13,6 +13,7 @@ import {
   parseFollowUps,
   type StoredFollowUp,
 } from "./follow-ups.ts";
+import type { HandlerPart } from "./position.ts";
 import { type OnceRows, readOnceRows } from "./stored-rows.ts";
 import { buildUsedStepColumns, findStepUsedBefore, type UsedStep } from "./used-step.ts";
 
@@ -50,6 +51,7 @@ export class ReceiptNotWritten extends Error {
 const IS_OURS = "claim = :claim";
 const IS_OURS_AND_UNCOMMITTED = `${IS_OURS} AND attribute_not_exists(once_committed)`;
 const SQL_COLUMNS = ["sql_call", "sql_committed"];
+const COMMIT_COLUMNS = ["once_committed", "once_writes", "sent_complete", ...SQL_COLUMNS];
 
 /** The right to handle one notification. Each of its writes fails if another delivery took over. */
 export class NotificationClaim {
@@ -65,6 +67,10 @@ export class NotificationClaim {
   readonly refusals: string | undefined;
   /** The events that earlier deliveries have sent. Those of a delivery that crashed can be missing. */
   readonly sentBefore: FollowUps;
+  /** If rows are committed: the last part of the handler whose events are all in `sentBefore`. */
+  readonly completePart: HandlerPart | undefined;
+  /** The digest of the writes that an earlier delivery has committed in DynamoDB. See compared-writes.ts. */
+  readonly committedWrites: string;
   /**
    * An earlier delivery has sent events and then waited on purpose, as with `NotYet`. So this
    * delivery may send other events.
@@ -84,6 +90,7 @@ export class NotificationClaim {
   readonly #attempts: number;
   #usedStep: UsedStep;
   #rows: OnceRows | undefined;
+  #completePart: HandlerPart | undefined;
   readonly #followUps: StoredFollowUp[] = [];
   #followUpsInReceipt = 0;
 
@@ -94,6 +101,9 @@ export class NotificationClaim {
     this.remembered = item.remembered?.S;
     this.refusals = item.refusals?.S;
     this.sentBefore = parseFollowUps(item);
+    const part = item.sent_complete?.S;
+    this.completePart = part === "before_once" || part === "after_once" ? part : undefined;
+    this.committedWrites = item.once_writes?.S ?? "";
     // A stored claim can lack `waited`. Its only sign of a wait is then an empty list, from which
     // `NotYet` has removed the refusals.
     this.hasWaited = item.waited?.BOOL ?? item.refusals?.S === "[]";
@@ -105,6 +115,7 @@ export class NotificationClaim {
     this.#attempts = earlierAttempts + 1;
     this.#usedStep = findStepUsedBefore(item, earlierAttempts);
     this.#rows = readOnceRows(item);
+    this.#completePart = this.completePart;
   }
 
   /** The rows of `once` that are or may be committed, by this delivery or an earlier one. */
@@ -116,6 +127,10 @@ export class NotificationClaim {
 
   noteRows(rows: OnceRows | undefined): void {
     this.#rows = rows;
+  }
+
+  noteCompletePart(part: HandlerPart | undefined): void {
+    this.#completePart = part;
   }
 
   addFollowUp(followUp: StoredFollowUp): void {
@@ -132,11 +147,13 @@ export class NotificationClaim {
   /**
    * Marks the rows as committed, and keeps the claim.
    *
+   * @param digest that of the writes
    * @param refusals those of the earlier calls. Without them, a retry would write the refused rows too.
    */
-  buildCommit(refusals: string | undefined): Write {
+  buildCommit(digest: string, refusals: string | undefined): Write {
+    const hold = this.#buildHold(this.#lease.until);
     return this.#buildSet(
-      { once_committed: true, held_until: this.#lease.until, used_step: "once", refusals },
+      { once_committed: true, once_writes: digest, ...hold, used_step: "once", refusals },
       ["claimed_until", ...SQL_COLUMNS],
       IS_OURS_AND_UNCOMMITTED,
     );
@@ -146,7 +163,7 @@ export class NotificationClaim {
   buildReceipt(): Write {
     this.#followUpsInReceipt = this.#followUps.length;
     const claim = ["claim", "claimed_until", "held_until"];
-    const forRetry = ["remembered", "refusals", "waited", "once_committed", ...SQL_COLUMNS];
+    const forRetry = ["remembered", "refusals", "waited", ...COMMIT_COLUMNS];
     return this.#buildSet({ done_at: this.#lease.clock(), ...this.#buildStepColumns("receipt") }, [
       ...claim,
       ...forRetry,
@@ -158,7 +175,8 @@ export class NotificationClaim {
 
   /** Call it before a transaction in Postgres, which can commit unnoticed. */
   beginSql(call: number, refusals: string | undefined): Promise<unknown> {
-    const columns = { sql_call: call, held_until: this.#lease.until, used_step: "once", refusals };
+    const hold = this.#buildHold(this.#lease.until);
+    const columns = { sql_call: call, ...hold, used_step: "once", refusals };
     return this.#lease.sendUpdate(this.#buildSet(columns, ["claimed_until"]));
   }
 
@@ -211,14 +229,14 @@ export class NotificationClaim {
       const all = { ...columns, ...this.#buildStepColumns("release"), ...changes };
       return this.#lease.sendUpdate(this.#buildSet(all, remove, condition));
     };
-    const releaseCommitted = () => send({ held_until: 0, refusals: undefined }, []);
+    const releaseCommitted = () => send({ ...this.#buildHold(0), refusals: undefined }, []);
     if (rows?.database === "dynamodb") return void (await releaseCommitted());
     try {
       if (rows === undefined)
         await send({ claimed_until: 0 }, ["held_until", ...SQL_COLUMNS], IS_OURS_AND_UNCOMMITTED);
       else {
         const sql = { sql_call: rows.call, sql_committed: rows.isCommitted || undefined };
-        await send({ held_until: 0, ...sql }, ["claimed_until"], IS_OURS_AND_UNCOMMITTED);
+        await send({ ...this.#buildHold(0), ...sql }, ["claimed_until"], IS_OURS_AND_UNCOMMITTED);
       }
     } catch (error) {
       // After a lost response, only the item knows that the transaction has committed. Then
@@ -226,6 +244,11 @@ export class NotificationClaim {
       if (!isFailedCondition(error) || !error.Item?.once_committed) throw error;
       await releaseCommitted();
     }
+  }
+
+  /** The columns of each write that leaves the item with rows that are or may be committed. */
+  #buildHold(until: number) {
+    return { held_until: until, sent_complete: this.#completePart ?? "none" };
   }
 
   #buildStepColumns(write: "receipt" | "release") {

@@ -15,12 +15,31 @@ test.each([
     .map((id) => ({ event_id: id, event_type: id.charAt(0), message_id: "m" }));
   const compared = new ComparedFollowUps({
     sentBefore: { sent, sent_count },
+    completePart: undefined,
+    hasRows: false,
     hasResult: false,
     mayChangeIds: false,
   });
   compared.note(
     own.split(" ").map((id) => ({ eventId: id, eventType: id.charAt(0) })),
-    false,
+    { part: "before_once", mayBeMisled: true },
   );
-  expect(compared.findContradiction()).toEqual(type && { kind: "changed-id", type });
+  const contradiction = { kind: "changed-id", type, isFinal: false };
+  expect(compared.findContradiction()).toEqual(type && contradiction);
+});
+
+test("after a commit, as many new events pass as the claim does not list", () => {
+  const compared = new ComparedFollowUps({
+    sentBefore: { sent: [], sent_count: 2 },
+    completePart: "before_once",
+    hasRows: true,
+    hasResult: false,
+    mayChangeIds: false,
+  });
+  const send = (eventType: string, eventId: string) =>
+    compared.note([{ eventId, eventType }], { part: "before_once", mayBeMisled: true });
+  for (const id of ["1", "2", "1"]) send("paid", id);
+  expect([compared.hasDoubt, compared.findContradiction()]).toEqual([false, undefined]);
+  send("declined", "1");
+  expect(compared.findContradiction()).toMatchObject({ kind: "other-path", type: "declined" });
 });

@@ -10,7 +10,7 @@ test("sends that the handler has started together leave together, and awaited on
   });
   const log: string[] = [];
   const hold = (name: string) =>
-    held.send([], async () => {
+    held.send([], { part: undefined, mayBeMisled: false }, async () => {
       log.push(`${name} starts`);
       await setTimeout(1);
       log.push(`${name} ends`);

@@ -9,9 +9,10 @@
 import { setImmediate } from "node:timers/promises";
 import { DefinitionFault } from "../base/errors.ts";
 import type { NotificationClaim } from "./claimed-item.ts";
-import { ComparedFollowUps } from "./compared-follow-ups.ts";
+import { ComparedFollowUps, type Contradiction } from "./compared-follow-ups.ts";
 import type { EventName } from "./key.ts";
 import { mistakes } from "./mistakes.ts";
+import type { Position } from "./position.ts";
 
 type Deliver = () => Promise<void>;
 
@@ -31,20 +32,34 @@ export class HeldSends {
   #isGroupOpen = false;
   /** Resolves when all released events are sent. */
   #released: Promise<void> | undefined;
+  /** The sends that are held, are running or have failed. */
+  #unfinished = 0;
 
   constructor(claim: NotificationClaim, attempt: AttemptState) {
     this.#attempt = attempt;
     this.#place = claim.place;
     this.#compared = new ComparedFollowUps({
       sentBefore: claim.sentBefore,
+      completePart: claim.completePart,
+      hasRows: claim.rows !== undefined,
       hasResult: claim.remembered !== undefined,
       mayChangeIds: claim.hasWaited || claim.isReopened,
     });
   }
 
-  /** Calls `deliver`, now or when that is safe. */
-  async send(events: readonly EventName[], deliver: Deliver): Promise<void> {
-    this.#compared.note(events, this.#attempt.isCatchingUp());
+  /** SQS has accepted every event that the handler has wanted to send so far. */
+  get hasSentAll(): boolean {
+    return this.#unfinished === 0;
+  }
+
+  /** Calls `sendNow`, now or when that is safe. */
+  async send(events: readonly EventName[], position: Position, sendNow: Deliver): Promise<void> {
+    this.#compared.note(events, position);
+    this.#unfinished += 1;
+    const deliver = async () => {
+      await sendNow();
+      this.#unfinished -= 1;
+    };
     if (this.#groups.length === 0 && this.#isSafe) {
       await this.#released;
       return deliver();
@@ -64,19 +79,23 @@ export class HeldSends {
     this.#compared.noteNothingCommitted();
   }
 
+  /** If no later send can remove a contradiction, this throws, so that no email follows on that path. */
   releaseIfSafe(): Promise<void> | undefined {
-    return this.#isSafe && !this.#attempt.hasFailed() ? this.#release() : undefined;
+    if (this.#attempt.isCatchingUp() || this.#attempt.hasFailed()) return undefined;
+    const found = this.#compared.findContradiction();
+    if (found?.isFinal) this.#refuse(found);
+    return this.#isSafe ? this.#release() : undefined;
   }
 
   /** Call it when the held events cannot wait any longer. It fails the attempt if they contradict an earlier one. */
   releaseOrRefuse(): Promise<void> | undefined {
     const found = this.#compared.findContradiction();
-    if (found === undefined) return this.#release();
-    const mistake = new DefinitionFault(
-      found.kind === "other-path"
-        ? mistakes.otherPath
-        : mistakes.changedId(found.type, this.#place),
-    );
+    return found === undefined ? this.#release() : this.#refuse(found);
+  }
+
+  #refuse({ kind, type }: Contradiction): never {
+    const describe = kind === "other-path" ? mistakes.otherPath : mistakes.changedId;
+    const mistake = new DefinitionFault(describe(type, this.#place));
     this.#attempt.fail(mistake);
     throw mistake;
   }

@@ -5,10 +5,12 @@
 // - `sql_call` is the number of the call that has started a transaction in Postgres. It is set
 //   before that transaction, so it proves no commit. The release adds `sql_committed` if it knows
 //   of the commit. A retry asks the receipt in Postgres in both cases.
+// - `once_writes` and `sent_complete` show whether a retry takes another path. See compared-writes.ts
+//   and compared-follow-ups.ts.
 //
-// While the item has one of these columns, the end of its claim is in `held_until`, and not in
-// `claimed_until`. Version 0.9 can neither claim nor skip such an item. So after a rollback, the
-// notification becomes undelivered: its rows are not doubled, and its other work is not lost.
+// While the item has `once_committed` or `sql_call`, the end of its claim is in `held_until`, and
+// not in `claimed_until`. Version 0.9 can neither claim nor skip such an item. So after a rollback,
+// the notification becomes undelivered: its rows are not doubled, and its other work is not lost.
 import type { Item } from "../dynamodb/attribute-value.ts";
 
 export type OnceRows =

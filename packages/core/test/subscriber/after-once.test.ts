@@ -236,7 +236,7 @@ describe("a retry after the commit", () => {
       await send(declined, "statement");
     };
     await deliver((context) => handler(context).then(end));
-    expect(await deliver(handler)).toMatchObject(undelivered("other events before that call"));
+    expect(await deliver(handler)).toMatchObject(undelivered("a new declined"));
     expect(sent).toEqual(["paid", "statement"]);
   });
 
@@ -278,6 +278,224 @@ describe("a retry after the commit", () => {
       Promise.all([remember(() => sent.push("mail")), once(add("a"))]),
     );
     expect([outcome, sent]).toEqual([DONE, ["mail"]]);
+  });
+});
+
+describe("a retry that reaches another once()", () => {
+  const defineType = (type: string) =>
+    defineEvent({ type, schema: z.string(), eventId: (id) => id });
+  const [paid, declined] = [defineType("paid"), defineType("declined")];
+  const isCharged = async () => (await yenOf("a"))[0] !== undefined;
+  const decline = [{ Delete: { TableName: "Rows", Key: { event_id: "reservation" } } }];
+
+  /** The first email fails. */
+  function createMail() {
+    let calls = 0;
+    return async (text = "mail") => {
+      await wait(1);
+      if (calls++ === 0) await fail();
+      sent.push(text);
+    };
+  }
+  type Mail = ReturnType<typeof createMail>;
+  type Mailing = (context: HandlerContext, mail: Mail) => Promise<unknown>;
+  async function deliverTwice(first: Mailing, second = first) {
+    const mail = createMail();
+    await deliver((context) => first(context, mail));
+    return deliver((context) => second(context, mail));
+  }
+  async function removeAttributes(...names: string[]) {
+    const kept = Object.entries((await item()) ?? {}).filter(([name]) => !names.includes(name));
+    await world.rows.put("Inbox", Object.fromEntries(kept));
+  }
+
+  const declinesFirst: Handler = async ({ once, send }) => {
+    if (!(await isCharged())) return once(add("a"));
+    await send(declined, "declined");
+    await once(add("declines"));
+  };
+  const declinesAfter: Handler = async ({ once, send }) => {
+    if (!(await isCharged())) return once(add("a"));
+    await once(add("declines"));
+    await send(declined, "declined");
+  };
+
+  test.each<[string, Handler]>([
+    ["before it", declinesFirst],
+    ["after it", declinesAfter],
+    [
+      "beside it",
+      async ({ once, send }) =>
+        (await isCharged())
+          ? Promise.all([once(add("declines")), send(declined, "declined")])
+          : once(add("a")),
+    ],
+    [
+      "with todoke/send",
+      async ({ once }) => {
+        if (await isCharged()) await importedSend("declined");
+        await once(add("a"));
+      },
+    ],
+  ])("sends no decline %s, and no email", async (_, handler) => {
+    const outcome = await deliverTwice((context, mail) => handler(context).then(() => mail()));
+    expect(outcome).toMatchObject({ ...undelivered("could contradict"), rows: "committed" });
+    expect([sent, await yenOf("a", "declines")]).toEqual([[], [10, undefined]]);
+  });
+
+  test("sends no decline before it after a crash", async () => {
+    await crashAfter(declinesFirst);
+    expect([await deliver(declinesFirst), sent]).toMatchObject([undelivered("a new declined"), []]);
+  });
+
+  test("does not pass it with another kind of write", async () => {
+    const handler: Handler = async ({ once, remember }) => {
+      if (!(await isCharged())) return once(add("a"));
+      await once(decline);
+      await remember(() => sent.push("sorry"));
+    };
+    await crashAfter(handler);
+    expect([await deliver(handler), sent]).toMatchObject([undelivered("other writes"), []]);
+    await removeAttributes("once_writes");
+    expect([await deliver(handler), sent]).toEqual([DONE, ["sorry"]]);
+  });
+
+  test("makes no call of remember() after an event that replaces an earlier one", async () => {
+    let isLate = false;
+    const handler: Handler = async ({ once, send, remember }) => {
+      await once(add("a"));
+      await send(isLate ? declined : paid, isLate ? "declined" : "paid");
+      if (isLate) await remember(() => sent.push("sorry"));
+    };
+    await deliver(thenFail(handler));
+    isLate = true;
+    expect([await deliver(handler), sent]).toMatchObject([undelivered("a new declined"), ["paid"]]);
+  });
+
+  test("sends its event when an operator has removed the attributes that the error names", async () => {
+    const handler: Mailing = async (context, mail) => {
+      await context.send((await isCharged()) ? coupon : paid, "event");
+      await declinesAfter(context);
+      await mail();
+    };
+    expect(await deliverTwice(handler)).toMatchObject(undelivered("sent and sent_complete"));
+    await removeAttributes("sent", "sent_complete");
+    expect(await deliver((context) => handler(context, async () => {}))).toEqual(DONE);
+    expect(sent).toEqual(["event", "event", "declined"]);
+  });
+
+  test.each<[string, string[], Mailing]>([
+    [
+      "has its read in remember()",
+      ["paid", "paid", "mail"],
+      async ({ once, send, remember }, mail) => {
+        const isDeclined = await remember(isCharged);
+        await once(isDeclined ? decline : add("a"));
+        await send(isDeclined ? declined : paid, isDeclined ? "declined" : "paid");
+        await mail();
+      },
+    ],
+    [
+      "writes a random key, and sends after the email",
+      ["mail", "paid"],
+      async ({ once, send }, mail) => {
+        await isCharged();
+        await once(add(crypto.randomUUID()));
+        await mail();
+        await send(paid, "paid");
+      },
+    ],
+    [
+      "sends after an email in remember()",
+      ["mail", "paid"],
+      async ({ once, send, remember }, mail) => {
+        await isCharged();
+        await once(add("a"));
+        await remember(() => mail());
+        await send(paid, "paid");
+      },
+    ],
+    [
+      "reports a failed email with one event, and a sent one with another",
+      ["failed", "mail", "paid"],
+      async ({ once, send }, mail) => {
+        await isCharged();
+        await once(add("a"));
+        await mail().catch(() => send(declined, "failed").then(fail));
+        await send(paid, "paid");
+      },
+    ],
+    [
+      "polls, and sends each state",
+      ["state 1", "state 2", "mail"],
+      async ({ once, send }, mail) => {
+        const state = (await isCharged()) ? "state 2" : "state 1";
+        await once(add("a"));
+        await send(paid, state);
+        await mail().catch(() => Promise.reject(new NotYet("Later")));
+      },
+    ],
+    [
+      "builds an invalid write from its own row",
+      ["mail"],
+      async ({ once }, mail) => {
+        await once(
+          (await isCharged()) ? [{ Put: { TableName: "Rows", Item: undefined } }] : add("a"),
+        );
+        await mail();
+      },
+    ],
+  ])("is not assumed for a handler that %s", async (_, expected, handler) => {
+    expect([await deliverTwice(handler), sent]).toEqual([DONE, expected]);
+  });
+
+  test("is not assumed if a deploy adds events and changes the writes of a handler that reads nothing", async () => {
+    const outcome = await deliverTwice(
+      ({ once }, mail) => once(add("a")).then(() => mail()),
+      async ({ once, send }, mail) => {
+        await send(coupon, "before");
+        await once(decline);
+        await send(paid, "after");
+        await mail();
+      },
+    );
+    expect([outcome, sent]).toEqual([DONE, ["before", "after", "mail"]]);
+  });
+
+  const readsAndSends =
+    (beforeSend: () => unknown): Handler =>
+    async ({ once, send }) => {
+      await isCharged();
+      await once(add("a"));
+      await beforeSend();
+      await send(paid, "paid");
+    };
+
+  test.each<[string, () => Promise<unknown>]>([
+    ["a crash", () => crashAfter((context) => isCharged().then(() => charge(context)))],
+    ["a bug", () => deliver(readsAndSends(fail))],
+    [
+      "an outage of SQS",
+      async () => {
+        world.faults.add({ operation: "SendMessageBatch", fault: { kind: "refuse" } });
+        await deliver(readsAndSends(ignore));
+        world.faults.clear();
+      },
+    ],
+  ])("is not assumed if %s has stopped the send after once()", async (_, interrupt) => {
+    await interrupt();
+    expect([await deliver(readsAndSends(ignore)), sent]).toEqual([DONE, ["paid"]]);
+  });
+
+  test("is not assumed if the handler has caught a failure of todoke/send", async () => {
+    world.faults.add({ operation: "SendMessageBatch", fault: { kind: "refuse" } });
+    const outcome = await deliverTwice(async ({ once }, mail) => {
+      await isCharged();
+      await importedSend("seen").catch(() => world.faults.clear());
+      await once(add("a"));
+      await mail();
+    });
+    expect([outcome, sent]).toEqual([DONE, ["seen", "mail"]]);
   });
 });
 

@@ -12,10 +12,14 @@ export type Step =
   /** It charges, and has no fallback. If that is refused, it throws `NotYet`, or the refusal. */
   | "charge or wait"
   | "charge or throw"
+  /** It has decided not to charge, and writes another kind of row to the same database. */
+  | "decline"
   /** A further `once`, after `order`. */
   | "second once"
   | "remember"
+  /** Two calls of its own. A read can find the rows of an earlier attempt. */
   | "email"
+  | "read"
   | FollowUp;
 
 /** One delivery. After an undelivered notification, it is an operator's Send again. */
@@ -32,10 +36,13 @@ export interface Delivery {
   readonly isSqsDown: boolean;
 }
 
-export type Row = "charge" | "debt";
+export type Row = "charge" | "decline" | "debt";
+
+/** `after`: directly after `once`, with no other call between. */
+type Place = "before" | "after" | "rest";
 
 export interface History {
-  readonly databases: Readonly<Record<Row, Database>>;
+  readonly databases: Readonly<Record<"charge" | "debt", Database>>;
   readonly deliveries: readonly Delivery[];
 }
 
@@ -58,6 +65,8 @@ export interface Model {
   readonly assumed: Row | undefined;
   /** The follow-ups that a retry knows of. A crash loses those since the last `once`. */
   readonly known: readonly FollowUp[];
+  /** The places where an attempt has sent all that it wanted to, so that `known` has it. */
+  readonly passed: readonly Place[];
   /** The handler has sent, and then waited on purpose. */
   readonly mayChangeIds: boolean;
   readonly hasSecondOnce: boolean;
@@ -77,6 +86,7 @@ export const UNTRIED: Model = {
   },
   assumed: undefined,
   known: [],
+  passed: [],
   mayChangeIds: false,
   hasSecondOnce: false,
   features: [],
@@ -100,7 +110,11 @@ const MISTAKES = [
   "a return before once",
   "a changed id at once",
   "a changed id at the return",
-  "other events before once",
+  "a replaced event at the return",
+  "other events before remember",
+  "an unexpected event before once",
+  "an unexpected event after once",
+  "other writes",
 ] as const;
 
 /** Why an attempt ends before its handler does. */
@@ -113,21 +127,28 @@ type Stop =
 
 const typeOf = (followUp: FollowUp) => followUp.split("/")[0];
 
-function afterAttempt(before: Model, delivery: Delivery, { databases }: History): Model {
+function afterAttempt(before: Model, delivery: Delivery, history: History): Model {
+  const databases = { ...history.databases, decline: history.databases.charge };
   const { steps, end, crashes, hasFunds, commitFault, isSqsDown } = delivery;
   let { rows, told, emails, paidCalls } = before.seen;
-  let { assumed, known } = before;
+  let { assumed, known, passed } = before;
   /** What a retry assumes if this attempt crashes. */
-  let assumedAfterCrash = assumed;
+  let [assumedAfterCrash, passedAfterCrash] = [assumed, passed];
   /** Until it reaches `once`, a retry may be misled by its own rows. */
   let isBehind = assumed !== undefined;
   const wanted: FollowUp[] = [];
   const sent: FollowUp[] = [];
   const features = [...before.features];
 
-  /** The retry has sent a new event before its committed `once`. */
-  let hasNewEventFirst = false;
-  const isOnOtherPath = () => hasNewEventFirst && before.known.some((old) => !wanted.includes(old));
+  let place = "before" as Place;
+  /** It has made a call before `once`, or its SQL function has not run. */
+  let mayBeMisled = false;
+  let followsCommit = isBehind;
+  /** It has a new event before `once`, or a new type directly after it. */
+  let hasNewEvent = false;
+  let unexpected: Stop | undefined;
+  const hasReplacedEvent = () =>
+    followsCommit && hasNewEvent && before.known.some((old) => !wanted.includes(old));
 
   const hasChangedId = () =>
     !before.mayChangeIds &&
@@ -140,7 +161,9 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
   /** Sends the wanted events in their order, unless one of them could contradict an earlier attempt. */
   function sendUnlessHeld(): Stop | undefined {
     const waiting = wanted.slice(sent.length);
-    if (isBehind || hasChangedId() || isOnOtherPath() || waiting.length === 0) return undefined;
+    if (isBehind) return undefined;
+    if (followsCommit && unexpected) return unexpected;
+    if (hasChangedId() || hasReplacedEvent() || waiting.length === 0) return undefined;
     if (isSqsDown) return "a failed send";
     sent.push(...waiting);
     return undefined;
@@ -148,15 +171,22 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
 
   function callOnce(row: Row): Stop | "refused" | undefined {
     // The debt takes the place of the charge, whatever the funds are now.
-    if (row === "charge" && assumed === "debt") {
+    if (row !== "debt" && assumed === "debt") {
       if (hasFunds) features.push(`a sealed refusal of ${databases.charge} for ${databases.debt}`);
       return "refused";
     }
     if (!isBehind && hasChangedId()) return "a changed id at once";
     const isSql = databases[row] === "Postgres";
     const isRefused = rows.length === 0 && row === "charge" && !hasFunds;
+    if (!isSql && mayBeMisled && rows.length > 0 && rows[0] !== row) return "other writes";
+    if (!isBehind) passed = passedAfterCrash = ["before"];
     if (isSql) [assumed, assumedAfterCrash, known] = [row, row, [...known, ...sent]];
-    if (isRefused) [assumed, hasNewEventFirst] = [undefined, false];
+    if (rows.length === 0) {
+      if (followsCommit && unexpected) features.push("a new event leaves if nothing was committed");
+      followsCommit = false;
+      passed = wanted.length === sent.length ? ["before"] : [];
+    }
+    if (isRefused) assumed = undefined;
     else if (rows.length > 0) features.push(`a retry skips its rows in ${databases[row]}`);
     else {
       if (commitFault !== "not arrived")
@@ -166,6 +196,7 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
     }
     if (isBehind && wanted.length > 0) features.push("a send is held until once");
     isBehind = false;
+    if (!isRefused) [place, mayBeMisled] = ["after", mayBeMisled || isSql];
     const stop = sendUnlessHeld();
     if (stop) return stop;
     if (isRefused) return "refused";
@@ -181,8 +212,9 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
         return result === "refused" ? undefined : result;
       }
       case "charge or wait":
-      case "charge or throw": {
-        const result = callOnce("charge");
+      case "charge or throw":
+      case "decline": {
+        const result = callOnce(step === "decline" ? "decline" : "charge");
         if (result !== "refused") return result;
         return step === "charge or wait"
           ? "a refusal that is waited for"
@@ -192,15 +224,28 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
         return "a second once";
       case "remember":
         if (paidCalls === 0 && isBehind) return "a new remember before once";
+        if (paidCalls === 0 && place !== "before" && (hasChangedId() || hasReplacedEvent()))
+          return "other events before remember";
         paidCalls = 1;
+        if (place === "after") place = "rest";
         return undefined;
       case "email":
-        emails += 1;
+      case "read":
+        if (step === "email") emails += 1;
+        if (place === "before") mayBeMisled = true;
+        else place = "rest";
         return undefined;
       default: {
         const wasInDoubt = hasChangedId();
         wanted.push(step);
-        hasNewEventFirst ||= isBehind && !before.known.includes(step);
+        const isNew =
+          place === "before"
+            ? !before.known.includes(step)
+            : place === "after" && !before.known.some((old) => typeOf(old) === typeOf(step));
+        hasNewEvent ||= isNew;
+        if (isNew && mayBeMisled && before.passed.includes(place))
+          unexpected ??= `an unexpected event ${place === "before" ? "before" : "after"} once`;
+        else if (isNew && followsCommit) features.push(`a new event may leave ${place} once`);
         if (wasInDoubt && !hasChangedId()) features.push("a new id is held until the earlier one");
         return sendUnlessHeld();
       }
@@ -213,7 +258,7 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
   const hasReturned = stop === undefined && !hasCrashed && ["return", "no receipt"].includes(end);
   if (hasReturned && isBehind) stop = "a return before once";
   else if (hasReturned && hasChangedId()) stop = "a changed id at the return";
-  else if (hasReturned && isOnOtherPath()) stop = "other events before once";
+  else if (hasReturned && hasReplacedEvent()) stop = "a replaced event at the return";
   if (stop) features.push(stop, `${stop} with ${assumed ?? "no row"}`);
   if (wanted.length > sent.length && isBehind) features.push("a held send is dropped");
 
@@ -224,7 +269,8 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
   const hasWaited = stop
     ? stop === "a refusal that is waited for"
     : end === "NotYet" && !hasCrashed;
-  if (hasCrashed) assumed = assumedAfterCrash;
+  if (place === "rest" && wanted.length === sent.length) passed = ["before", "after"];
+  if (hasCrashed) [assumed, passed] = [assumedAfterCrash, passedAfterCrash];
   else known = [...known, ...sent];
   return {
     seen: {
@@ -238,6 +284,7 @@ function afterAttempt(before: Model, delivery: Delivery, { databases }: History)
     },
     assumed,
     known,
+    passed,
     mayChangeIds: before.mayChangeIds || (hasWaited && known.length > 0),
     hasSecondOnce: stop === "a second once",
     features,

@@ -1,5 +1,6 @@
 // Plays a history with a real subscriber, and compares each delivery with attempt-model.ts.
 import { randomUUID } from "node:crypto";
+import { setImmediate } from "node:timers/promises";
 import { type DynamoDBClient, TransactWriteItemsCommand } from "@aws-sdk/client-dynamodb";
 import { GiveUp, NotYet } from "@todoke/core";
 import { WriteRefused } from "@todoke/core/base/errors";
@@ -51,7 +52,7 @@ export async function playAttempts(
 
   function buildWrites(row: Row | "second", isAllowed: boolean) {
     const jar = `${eventId}/${row}`;
-    if (history.databases[row === "second" ? "charge" : row] === "Postgres") {
+    if (history.databases[row === "debt" ? "debt" : "charge"] === "Postgres") {
       return transaction(pool, async (tx) => {
         await tx.query(
           "insert into jars values ($1, 1) on conflict (name) do update set coins = jars.coins + 1",
@@ -63,7 +64,7 @@ export async function playAttempts(
     const Update = {
       TableName: "Jars",
       Key: { jar },
-      UpdateExpression: "ADD coins :one",
+      UpdateExpression: `ADD coins :one SET is_${row} = :one`,
       ExpressionAttributeValues: { ":one": 1 },
       ConditionExpression: isAllowed ? undefined : "attribute_exists(funds)",
     };
@@ -80,12 +81,13 @@ export async function playAttempts(
 
     async function charge(step: Step, { once }: HandlerContext): Promise<void> {
       try {
-        commits.isArmed = hasFunds;
-        await once(buildWrites("charge", hasFunds));
-        told.push("charge");
+        const row = step === "decline" ? "decline" : "charge";
+        commits.isArmed = hasFunds || row === "decline";
+        await once(buildWrites(row, commits.isArmed));
+        told.push(row);
       } catch (error) {
         if (!(error instanceof WriteRefused && error.isFinal)) throw error;
-        if (step === "charge or throw") throw error;
+        if (step === "charge or throw" || step === "decline") throw error;
         if (step === "charge or wait") throw new NotYet("No funds");
         commits.isArmed = true;
         await once(buildWrites("debt", true));
@@ -94,10 +96,12 @@ export async function playAttempts(
     }
 
     async function take(step: Step, context: HandlerContext): Promise<unknown> {
-      if (step === "order" || step.startsWith("charge")) return charge(step, context);
+      if (step === "order" || step === "decline" || step.startsWith("charge"))
+        return charge(step, context);
       if (step === "second once") return context.once(buildWrites("second", true));
       if (step === "remember") return context.remember(() => ++paidCalls);
-      if (step === "email") return ++emails;
+      if (step === "email") return setImmediate(++emails);
+      if (step === "read") return listRows();
       const [type = ""] = step.split("/");
       return context.send({ type, schema, eventId: ({ id }) => id }, { id: step });
     }
@@ -140,7 +144,7 @@ export async function playAttempts(
   /** Each row as often as it was written. */
   async function listRows(): Promise<string[]> {
     const text = "select name as jar, coins from jars where starts_with(name, $1)";
-    const items = ["charge", "debt", "second"].map((row) =>
+    const items = ["charge", "decline", "debt", "second"].map((row) =>
       aws.rows.get("Jars", { jar: `${eventId}/${row}` }),
     );
     return [...(await Promise.all(items)), ...(await postgres.query(text, [eventId]))].flatMap(

@@ -532,6 +532,13 @@ const steps: fc.Arbitrary<attempts.Step[]> = fc
       ...Array(9).fill(["order"]),
       [],
       [],
+      ["read", "order"],
+      ["read", "order"],
+      ["read", "order", "read"],
+      ["order", "read"],
+      ["decline"],
+      ["read", "decline"],
+      ["read", "decline"],
       ["order", "second once"],
       ["charge or wait"],
       ["charge or throw"],
@@ -559,7 +566,14 @@ const attemptHistories: fc.Arbitrary<attempts.History> = fc.record({
 });
 
 const ATTEMPT_FEATURES = [
-  "other events before once",
+  "other writes",
+  "an unexpected event before once",
+  "an unexpected event after once",
+  "a replaced event at the return",
+  "other events before remember",
+  "a new event may leave before once",
+  "a new event may leave after once",
+  "a new event leaves if nothing was committed",
   ...DATABASES.flatMap((database) => [
     `a retry skips its rows in ${database}`,
     ...["not arrived", "lost answer", "late"].map((fault) => `${fault} in ${database}`),
