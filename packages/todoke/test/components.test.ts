@@ -233,6 +233,11 @@ test.each([
 test("--once also runs, crashes and counts the component that a subscriber sends to", async () => {
   configure();
   write("order.jsonl", orderLines("A"));
+  expect(await once("Orders --fresh --input order.jsonl")).toMatchObject({
+    sentBySubscribers: 1,
+    redriven: 0,
+    recorded: 2,
+  });
   // With certain crashes, each component's message becomes a dead letter, and is redriven.
   expect(await once("Orders --fresh --input order.jsonl --crash 1")).toMatchObject({
     sent: 1,
