@@ -13,7 +13,7 @@ import {
   parseFollowUps,
   type StoredFollowUp,
 } from "./follow-ups.ts";
-import type { HandlerPart } from "./position.ts";
+import { buildPathColumns, PATH_COLUMNS, readStoredPath, type StoredPath } from "./stored-path.ts";
 import { type OnceRows, readOnceRows } from "./stored-rows.ts";
 import { buildUsedStepColumns, findStepUsedBefore, type UsedStep } from "./used-step.ts";
 
@@ -51,7 +51,7 @@ export class ReceiptNotWritten extends Error {
 const IS_OURS = "claim = :claim";
 const IS_OURS_AND_UNCOMMITTED = `${IS_OURS} AND attribute_not_exists(once_committed)`;
 const SQL_COLUMNS = ["sql_call", "sql_committed"];
-const COMMIT_COLUMNS = ["once_committed", "once_writes", "sent_complete", ...SQL_COLUMNS];
+const COMMIT_COLUMNS = ["once_committed", "once_writes", ...PATH_COLUMNS, ...SQL_COLUMNS];
 
 /** The right to handle one notification. Each of its writes fails if another delivery took over. */
 export class NotificationClaim {
@@ -67,10 +67,10 @@ export class NotificationClaim {
   readonly refusals: string | undefined;
   /** The events that earlier deliveries have sent. Those of a delivery that crashed can be missing. */
   readonly sentBefore: FollowUps;
-  /** If rows are committed: the last part of the handler whose events are all in `sentBefore`. */
-  readonly completePart: HandlerPart | undefined;
+  /** Undefined if no rows are committed, or if this delivery is not to be compared with them. */
+  readonly pathBefore: StoredPath | undefined;
   /** The digest of the writes that an earlier delivery has committed in DynamoDB. See compared-writes.ts. */
-  readonly committedWrites: string;
+  readonly committedWrites: string | undefined;
   /**
    * An earlier delivery has sent events and then waited on purpose, as with `NotYet`. So this
    * delivery may send other events.
@@ -90,7 +90,8 @@ export class NotificationClaim {
   readonly #attempts: number;
   #usedStep: UsedStep;
   #rows: OnceRows | undefined;
-  #completePart: HandlerPart | undefined;
+  /** Undefined if an operator has turned the comparison off. Later retries are not compared either. */
+  #path: StoredPath | undefined;
   readonly #followUps: StoredFollowUp[] = [];
   #followUpsInReceipt = 0;
 
@@ -101,9 +102,7 @@ export class NotificationClaim {
     this.remembered = item.remembered?.S;
     this.refusals = item.refusals?.S;
     this.sentBefore = parseFollowUps(item);
-    const part = item.sent_complete?.S;
-    this.completePart = part === "before_once" || part === "after_once" ? part : undefined;
-    this.committedWrites = item.once_writes?.S ?? "";
+    this.committedWrites = item.once_writes?.S;
     // A stored claim can lack `waited`. Its only sign of a wait is then an empty list, from which
     // `NotYet` has removed the refusals.
     this.hasWaited = item.waited?.BOOL ?? item.refusals?.S === "[]";
@@ -115,7 +114,8 @@ export class NotificationClaim {
     this.#attempts = earlierAttempts + 1;
     this.#usedStep = findStepUsedBefore(item, earlierAttempts);
     this.#rows = readOnceRows(item);
-    this.#completePart = this.completePart;
+    this.pathBefore = this.#rows && readStoredPath(item);
+    this.#path = this.#rows ? this.pathBefore : {};
   }
 
   /** The rows of `once` that are or may be committed, by this delivery or an earlier one. */
@@ -129,8 +129,8 @@ export class NotificationClaim {
     this.#rows = rows;
   }
 
-  noteCompletePart(part: HandlerPart | undefined): void {
-    this.#completePart = part;
+  notePath(changes: StoredPath): void {
+    this.#path &&= { ...this.#path, ...changes };
   }
 
   addFollowUp(followUp: StoredFollowUp): void {
@@ -150,7 +150,7 @@ export class NotificationClaim {
    * @param digest that of the writes
    * @param refusals those of the earlier calls. Without them, a retry would write the refused rows too.
    */
-  buildCommit(digest: string, refusals: string | undefined): Write {
+  buildCommit(digest: string | undefined, refusals: string | undefined): Write {
     const hold = this.#buildHold(this.#lease.until);
     return this.#buildSet(
       { once_committed: true, once_writes: digest, ...hold, used_step: "once", refusals },
@@ -248,7 +248,7 @@ export class NotificationClaim {
 
   /** The columns of each write that leaves the item with rows that are or may be committed. */
   #buildHold(until: number) {
-    return { held_until: until, sent_complete: this.#completePart ?? "none" };
+    return { held_until: until, ...(this.#path && buildPathColumns(this.#path)) };
   }
 
   #buildStepColumns(write: "receipt" | "release") {

@@ -15,8 +15,7 @@ test.each([
     .map((id) => ({ event_id: id, event_type: id.charAt(0), message_id: "m" }));
   const compared = new ComparedFollowUps({
     sentBefore: { sent, sent_count },
-    completePart: undefined,
-    hasRows: false,
+    path: undefined,
     hasResult: false,
     mayChangeIds: false,
   });
@@ -31,8 +30,7 @@ test.each([
 test("after a commit, as many new events pass as the claim does not list", () => {
   const compared = new ComparedFollowUps({
     sentBefore: { sent: [], sent_count: 2 },
-    completePart: "before_once",
-    hasRows: true,
+    path: { completePart: "before_once" },
     hasResult: false,
     mayChangeIds: false,
   });

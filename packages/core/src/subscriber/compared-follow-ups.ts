@@ -7,15 +7,14 @@
 //   sign is needed: the retry may be misled (see position.ts), or it leaves out an earlier event.
 import type { FollowUps } from "./follow-ups.ts";
 import type { EventName } from "./key.ts";
-import type { HandlerPart, Position } from "./position.ts";
+import type { Position } from "./position.ts";
+import type { StoredPath } from "./stored-path.ts";
 
 /** What earlier attempts have stored. */
 interface Earlier {
   readonly sentBefore: FollowUps;
-  /** The last part of the handler whose events are all in `sentBefore`. */
-  readonly completePart: HandlerPart | undefined;
-  /** The rows of `once` are or may be committed. */
-  readonly hasRows: boolean;
+  /** Set if the rows of `once` are or may be committed. */
+  readonly path: StoredPath | undefined;
   /** `remember` has a result, so its call does not run again. */
   readonly hasResult: boolean;
   /** After a wait on purpose, or when an admin repeats the handler. */
@@ -57,17 +56,18 @@ class NewEvents {
 
 export class ComparedFollowUps {
   readonly #idsByType: ReadonlyMap<string, Ids>;
-  readonly #completePart: HandlerPart | undefined;
   readonly #mayChangeIds: boolean;
   /** The claim lists only the first follow-ups. So many new ids may have been sent before. */
   readonly #unlisted: number;
-  #hasRows: boolean;
-  /** The new events before `once`, or directly after it. */
-  readonly #addedAtOnce = new NewEvents();
-  /** Those of them at which the retry may be misled, and which an earlier attempt has passed. */
+  #path: StoredPath | undefined;
+  /** The type of a `send` that has failed in an earlier attempt, until this one sends it. */
+  #missingType: string | undefined;
+  /** The new events that show another path if an earlier event stays missing. */
+  readonly #replacing = new NewEvents();
+  /** The new events of a retry that may be misled, in a part that an earlier attempt has finished. */
   readonly #unexpected = new NewEvents();
 
-  constructor({ sentBefore, completePart, hasRows, hasResult, mayChangeIds }: Earlier) {
+  constructor({ sentBefore, path, hasResult, mayChangeIds }: Earlier) {
     const { sent, sent_count } = sentBefore;
     const byType = [...Map.groupBy(sent, ({ event_type }) => event_type)];
     this.#idsByType = new Map(
@@ -83,10 +83,10 @@ export class ComparedFollowUps {
         return [type, ids];
       }),
     );
-    this.#completePart = completePart;
     this.#mayChangeIds = mayChangeIds;
     this.#unlisted = sent_count - sent.length;
-    this.#hasRows = hasRows;
+    this.#path = path;
+    this.#missingType = path?.failedType;
   }
 
   /** There may be a contradiction. But `Promise.all` can reorder sends, so the missing one may follow. */
@@ -101,29 +101,32 @@ export class ComparedFollowUps {
 
   /** The handler wants to send these events. */
   note(events: readonly EventName[], { part, mayBeMisled }: Position): void {
-    const isComplete = part === this.#completePart || this.#completePart === "after_once";
+    const { completePart, failedType } = this.#path ?? {};
+    const isComplete = part === completePart || completePart === "after_once";
     for (const event of events) {
+      if (event.eventType === failedType) this.#missingType = undefined;
       const ids = this.#idsByType.get(event.eventType);
       if (ids?.earlier.has(event.eventId)) {
         ids.missing.delete(event.eventId);
         continue;
       }
       ids?.added.add(event.eventId);
-      // After `once`, a handler that polls can send a new id of the same type in each attempt.
-      const isCompared = part === "before_once" || (part === "after_once" && ids === undefined);
-      if (!isCompared) continue;
-      this.#addedAtOnce.add(event);
-      if (mayBeMisled && isComplete) this.#unexpected.add(event);
+      if (part === undefined) continue;
+      // A further id of a known type is usual, such as that of a member who has joined meanwhile.
+      const isNewType = ids === undefined && event.eventType !== failedType;
+      if (isNewType && mayBeMisled && isComplete) this.#unexpected.add(event);
+      // After a wait on purpose, a handler can send "paid" where it has sent "waiting" before.
+      if (part === "before_once" || (isNewType && !this.#mayChangeIds)) this.#replacing.add(event);
     }
   }
 
   /** No earlier attempt has committed rows after all. */
   noteNothingCommitted(): void {
-    this.#hasRows = false;
+    this.#path = undefined;
   }
 
   #findUnexpected(): Contradiction | undefined {
-    const type = this.#hasRows ? this.#unexpected.findExcess(this.#unlisted) : undefined;
+    const type = this.#path && this.#unexpected.findExcess(this.#unlisted);
     return type === undefined ? undefined : { kind: "other-path", type, isFinal: true };
   }
 
@@ -132,8 +135,9 @@ export class ComparedFollowUps {
     const [changed] = incomplete.find(([, { added }]) => added.size > allowedNewIds) ?? [];
     if (changed !== undefined && !this.#mayChangeIds)
       return { kind: "changed-id", type: changed, isFinal: false };
-    if (!this.#hasRows || incomplete.length === 0) return undefined;
-    const type = this.#addedAtOnce.findExcess(allowedNewIds);
+    const isAnyMissing = incomplete.length > 0 || this.#missingType !== undefined;
+    if (this.#path === undefined || !isAnyMissing) return undefined;
+    const type = this.#replacing.findExcess(allowedNewIds);
     return type === undefined ? undefined : { kind: "other-path", type, isFinal: false };
   }
 }

@@ -2,7 +2,7 @@ import { Entity } from "electrodb";
 import { expect, test } from "vitest";
 import { check, toBusinessWrites, type WriteInput } from "../definition/business-write.ts";
 import { fromBusinessWrite } from "../definition/write.ts";
-import { digestWrites, hasReplacedWrite } from "./compared-writes.ts";
+import { compareWrites, digestWrites } from "./compared-writes.ts";
 
 const defineEntity = (entity: string, table = "Shop") =>
   new Entity(
@@ -31,11 +31,23 @@ const set = (pk: string, name: string) => ({
 const exists = (entity: typeof Charge) =>
   check(entity, { id: "2" }).where(({ id }, { exists }) => exists(id));
 
-function digest(inputs: readonly WriteInput[]): string {
+function digest(inputs: readonly WriteInput[]) {
   const writes = toBusinessWrites(inputs);
   const rows = writes.map((write) => fromBusinessWrite(write, { Shop: ["pk"] }));
   return digestWrites(writes, rows);
 }
+
+test("99 rows have a digest, and writes with hundreds of attributes have none", () => {
+  expect(digest(Array.from({ length: 99 }, (_, id) => charge(`${id}`)))).toBeDefined();
+  const attributes = Array.from({ length: 300 }, (_, number) => [`name${number}`, 1]);
+  expect(digest([put({ pk: "a", ...Object.fromEntries(attributes) })])).toBeUndefined();
+});
+
+test("the order and the values of writes do not count", () => {
+  const committed = digest([charge(), put({ pk: "a", at: 1 })]);
+  const retry = digest([put({ pk: "a", at: 2 }), Charge.put({ id: "1", yen: 5 })]);
+  expect(compareWrites(committed, retry)).toBe("same");
+});
 
 test.each<[string, WriteInput[], WriteInput[]]>([
   ["another entity", [charge()], [decline()]],
@@ -43,14 +55,14 @@ test.each<[string, WriteInput[], WriteInput[]]>([
   ["a put of other attributes", [put({ pk: "a", yen: 1 })], [put({ pk: "b", reason: "" })]],
   ["an update of other attributes", [set("a", "yen")], [set("b", "declines")]],
 ])("%s replaces a committed write", (_, committed, retry) => {
-  expect(hasReplacedWrite(digest(committed), digest(retry))).toBe(true);
+  expect(compareWrites(digest(committed), digest(retry))).toBe("replaced");
 });
 
 test.each<[string, WriteInput[], WriteInput[]]>([
-  ["another order", [charge(), decline()], [decline(), charge()]],
   ["a random key", [charge("7f3a")], [charge("c041")]],
   ["a random key and a new attribute", [charge("7f3a")], [Charge.put({ id: "c041", yen: 1 })]],
   ["a random key in a put", [put({ pk: "7f3a", at: 1 })], [put({ at: 2, pk: "c041" })]],
+  ["a random key and an optional attribute", [put({ pk: "7f3a" })], [put({ pk: "c041", at: 2 })]],
   ["the key of another day", [set("05-20", "yen")], [set("05-21", "yen")]],
   ["an update of the created row", [put({ pk: "a", yen: 1 })], [set("a", "yen")]],
   ["a further write", [charge()], [charge(), decline()]],
@@ -65,5 +77,5 @@ test.each<[string, WriteInput[], WriteInput[]]>([
     [{ Update: { ...set("a", "yen").Update, TableName: "Other" } }],
   ],
 ])("%s replaces no committed write", (_, committed, retry) => {
-  expect(hasReplacedWrite(digest(committed), digest(retry))).toBe(false);
+  expect(compareWrites(digest(committed), digest(retry))).toBe("unclear");
 });

@@ -40,8 +40,7 @@ export class HeldSends {
     this.#place = claim.place;
     this.#compared = new ComparedFollowUps({
       sentBefore: claim.sentBefore,
-      completePart: claim.completePart,
-      hasRows: claim.rows !== undefined,
+      path: claim.pathBefore,
       hasResult: claim.remembered !== undefined,
       mayChangeIds: claim.hasWaited || claim.isReopened,
     });

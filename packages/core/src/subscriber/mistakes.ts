@@ -6,7 +6,9 @@ import type { OnceRows } from "./stored-rows.ts";
 const BY_HAND = "finish the work by hand and discard the notification";
 const FOR_LATER =
   "remember() around the deciding read prevents this, but only for later notifications";
-const SEE_OTHER_PATH = "See docs/dead-letters.md#a-retry-on-another-path";
+
+const adviseOnOtherPath = (place: string): string =>
+  `If this attempt is wrong, ${BY_HAND}. If it is correct, remove the attribute sent_complete from ${place}, and send it again. See docs/dead-letters.md#a-retry-on-another-path`;
 
 const describeEarlierRows = ({ isCommitted }: OnceRows): string =>
   `An earlier attempt ${isCommitted ? "has" : "may have"} committed the rows of once()`;
@@ -18,15 +20,15 @@ export const mistakes = {
   secondOnceAfterSuperseded:
     "once() was called a second time, and wrote nothing. The first call was superseded. Pass all writes to one call",
   onceNotReached: (rows: OnceRows) =>
-    `${describeEarlierRows(rows)}, but this attempt returned without that call. So the work after once() may be missing. Let the handler reach once(), also if it finds its own rows, and send it again. Or ${BY_HAND}. ${FOR_LATER}`,
+    `${describeEarlierRows(rows)}, but this attempt returned without that call. So the work after once() may be missing. Let the handler take the first attempt's path, also if it finds its own rows, and send it again. Or ${BY_HAND}. ${FOR_LATER}`,
   rememberBeforeOnce: (rows: OnceRows) =>
     `${describeEarlierRows(rows)}, but this attempt has a new remember() before that call. It could contradict the rows, so it did not run. Let the handler reach once() first and send it again, or ${BY_HAND}`,
   otherDatabase: (rows: OnceRows) =>
     `${describeEarlierRows(rows)} in Postgres, but this attempt passed DynamoDB writes. They are not written. Pass the transaction() and send it again, or ${BY_HAND}`,
   otherWrites: (place: string) =>
-    `An earlier attempt has committed the rows of once(), but this attempt passed other writes. They are not written. If it has decided otherwise, ${BY_HAND}. If it is correct, remove the attribute once_writes from ${place}, and send it again. ${SEE_OTHER_PATH}`,
+    `An earlier attempt has committed the rows of once(), but this attempt passed other writes. They are not written. ${adviseOnOtherPath(place)}`,
   otherPath: (type: string, place: string) =>
-    `This attempt would send a new ${type}, which could contradict the committed rows of once(). It was not sent. If it is wrong, ${BY_HAND}. If it is correct, remove the attributes sent and sent_complete from ${place}, and send it again. ${SEE_OTHER_PATH}`,
+    `This attempt would send a new ${type}, which could contradict the committed rows of once(). It was not sent. ${adviseOnOtherPath(place)}`,
   changedId: (type: string, place: string) =>
     `A retry would send ${type} with another id than before, and the consumer would apply both. It was not sent. Build the id only from the notification and the result of remember(). Then ${BY_HAND}, or remove the attribute sent from ${place} to send the new id too`,
   nestedStep: (name: string, outer: OuterStep) =>

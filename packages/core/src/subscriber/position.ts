@@ -59,6 +59,10 @@ export class PositionTracker {
     if (this.#place === "after_once") this.#place = "rest";
   }
 
+  noteNotMisled(): void {
+    this.#mayBeMisled = false;
+  }
+
   noteOnceStarted(): void {
     this.#place = "in_once";
   }

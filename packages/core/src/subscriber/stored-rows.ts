@@ -5,8 +5,8 @@
 // - `sql_call` is the number of the call that has started a transaction in Postgres. It is set
 //   before that transaction, so it proves no commit. The release adds `sql_committed` if it knows
 //   of the commit. A retry asks the receipt in Postgres in both cases.
-// - `once_writes` and `sent_complete` show whether a retry takes another path. See compared-writes.ts
-//   and compared-follow-ups.ts.
+// - `once_writes` (compared-writes.ts) and the columns of stored-path.ts show whether a retry takes
+//   another path.
 //
 // While the item has `once_committed` or `sql_call`, the end of its claim is in `held_until`, and
 // not in `claimed_until`. Version 0.9 can neither claim nor skip such an item. So after a rollback,

@@ -304,8 +304,8 @@ describe("a retry that reaches another once()", () => {
     await deliver((context) => first(context, mail));
     return deliver((context) => second(context, mail));
   }
-  async function removeAttributes(...names: string[]) {
-    const kept = Object.entries((await item()) ?? {}).filter(([name]) => !names.includes(name));
+  async function allowRetry() {
+    const kept = Object.entries((await item()) ?? {}).filter(([name]) => name !== "sent_complete");
     await world.rows.put("Inbox", Object.fromEntries(kept));
   }
 
@@ -348,6 +348,31 @@ describe("a retry that reaches another once()", () => {
     expect([await deliver(declinesFirst), sent]).toMatchObject([undelivered("a new declined"), []]);
   });
 
+  test("sends no decline after it if only the receipt has failed", async () => {
+    const match = ({ body }: Call) => body.includes("SET done_at");
+    world.faults.add({ match, fault: { kind: "refuse" } });
+    expect(await deliver(declinesAfter)).toMatchObject({ why: "unavailable" });
+    world.faults.clear();
+    expect([await deliver(declinesAfter), sent]).toMatchObject([undelivered("a new declined"), []]);
+  });
+
+  test("sends no decline after it in place of an event that SQS has refused", async () => {
+    const handler: Handler = async ({ once, send }) => {
+      const isDeclined = await isCharged();
+      await once(add("a"));
+      await send(isDeclined ? declined : paid, "event");
+    };
+    world.faults.add({ operation: "SendMessageBatch", fault: { kind: "refuse" } });
+    expect(await deliver(handler)).toMatchObject({ why: "unavailable" });
+    world.faults.clear();
+    const refused = undelivered("a new declined");
+    expect([await deliver(handler), await deliver(handler), sent]).toMatchObject([
+      refused,
+      refused,
+      [],
+    ]);
+  });
+
   test("does not pass it with another kind of write", async () => {
     const handler: Handler = async ({ once, remember }) => {
       if (!(await isCharged())) return once(add("a"));
@@ -356,7 +381,8 @@ describe("a retry that reaches another once()", () => {
     };
     await crashAfter(handler);
     expect([await deliver(handler), sent]).toMatchObject([undelivered("other writes"), []]);
-    await removeAttributes("once_writes");
+    await allowRetry();
+    expect(await deliver(thenFail(handler))).toMatchObject({ kind: "given-back" });
     expect([await deliver(handler), sent]).toEqual([DONE, ["sorry"]]);
   });
 
@@ -372,14 +398,14 @@ describe("a retry that reaches another once()", () => {
     expect([await deliver(handler), sent]).toMatchObject([undelivered("a new declined"), ["paid"]]);
   });
 
-  test("sends its event when an operator has removed the attributes that the error names", async () => {
+  test("sends its event when an operator has removed the attribute that the error names", async () => {
     const handler: Mailing = async (context, mail) => {
       await context.send((await isCharged()) ? coupon : paid, "event");
       await declinesAfter(context);
       await mail();
     };
-    expect(await deliverTwice(handler)).toMatchObject(undelivered("sent and sent_complete"));
-    await removeAttributes("sent", "sent_complete");
+    expect(await deliverTwice(handler)).toMatchObject(undelivered("attribute sent_complete"));
+    await allowRetry();
     expect(await deliver((context) => handler(context, async () => {}))).toEqual(DONE);
     expect(sent).toEqual(["event", "event", "declined"]);
   });
@@ -410,7 +436,7 @@ describe("a retry that reaches another once()", () => {
       ["mail", "paid"],
       async ({ once, send, remember }, mail) => {
         await isCharged();
-        await once(add("a"));
+        await once(add(crypto.randomUUID()));
         await remember(() => mail());
         await send(paid, "paid");
       },
@@ -420,7 +446,7 @@ describe("a retry that reaches another once()", () => {
       ["failed", "mail", "paid"],
       async ({ once, send }, mail) => {
         await isCharged();
-        await once(add("a"));
+        await once(add(crypto.randomUUID()));
         await mail().catch(() => send(declined, "failed").then(fail));
         await send(paid, "paid");
       },
@@ -433,6 +459,36 @@ describe("a retry that reaches another once()", () => {
         await once(add("a"));
         await send(paid, state);
         await mail().catch(() => Promise.reject(new NotYet("Later")));
+      },
+    ],
+    [
+      "sends one type while it waits, and another one afterwards",
+      ["waiting", "paid"],
+      async ({ once, send }) => {
+        const isDone = await isCharged();
+        await once(add("a"));
+        if (isDone) return send(paid, "paid");
+        await send(coupon, "waiting");
+        throw new NotYet("Later");
+      },
+    ],
+    [
+      "skips a call after once() that has worked although it failed",
+      ["paid"],
+      async ({ once, send }, mail) => {
+        const isKnown = await isCharged();
+        await once(add("a"));
+        if (!isKnown) await mail();
+        await send(paid, "paid");
+      },
+    ],
+    [
+      "sends to a list that has grown",
+      ["1", "1", "2", "mail"],
+      async ({ once, send }, mail) => {
+        await send(coupon, (await isCharged()) ? ["1", "2"] : ["1"]);
+        await once(add("a"));
+        await mail();
       },
     ],
     [
@@ -466,7 +522,7 @@ describe("a retry that reaches another once()", () => {
     (beforeSend: () => unknown): Handler =>
     async ({ once, send }) => {
       await isCharged();
-      await once(add("a"));
+      await once(add(crypto.randomUUID()));
       await beforeSend();
       await send(paid, "paid");
     };

@@ -67,6 +67,8 @@ export interface Model {
   readonly known: readonly FollowUp[];
   /** The places where an attempt has sent all that it wanted to, so that `known` has it. */
   readonly passed: readonly Place[];
+  /** The type of the last `send` that has failed directly after `once`. */
+  readonly failedType: string | undefined;
   /** The handler has sent, and then waited on purpose. */
   readonly mayChangeIds: boolean;
   readonly hasSecondOnce: boolean;
@@ -87,6 +89,7 @@ export const UNTRIED: Model = {
   assumed: undefined,
   known: [],
   passed: [],
+  failedType: undefined,
   mayChangeIds: false,
   hasSecondOnce: false,
   features: [],
@@ -131,24 +134,30 @@ function afterAttempt(before: Model, delivery: Delivery, history: History): Mode
   const databases = { ...history.databases, decline: history.databases.charge };
   const { steps, end, crashes, hasFunds, commitFault, isSqsDown } = delivery;
   let { rows, told, emails, paidCalls } = before.seen;
-  let { assumed, known, passed } = before;
+  let { assumed, known, passed, failedType } = before;
   /** What a retry assumes if this attempt crashes. */
   let [assumedAfterCrash, passedAfterCrash] = [assumed, passed];
   /** Until it reaches `once`, a retry may be misled by its own rows. */
   let isBehind = assumed !== undefined;
   const wanted: FollowUp[] = [];
+  /** Where the handler has wanted each. */
+  const places: Place[] = [];
   const sent: FollowUp[] = [];
   const features = [...before.features];
 
   let place = "before" as Place;
-  /** It has made a call before `once`, or its SQL function has not run. */
+  /** Before `once`: it has made a call. After it: its SQL function has not run. */
   let mayBeMisled = false;
   let followsCommit = isBehind;
-  /** It has a new event before `once`, or a new type directly after it. */
+  /** It has a new event before `once`, or without a wait a new type directly after it. */
   let hasNewEvent = false;
   let unexpected: Stop | undefined;
+  const lacksFailedType = () =>
+    before.failedType !== undefined && !wanted.map(typeOf).includes(before.failedType);
   const hasReplacedEvent = () =>
-    followsCommit && hasNewEvent && before.known.some((old) => !wanted.includes(old));
+    followsCommit &&
+    hasNewEvent &&
+    (before.known.some((old) => !wanted.includes(old)) || lacksFailedType());
 
   const hasChangedId = () =>
     !before.mayChangeIds &&
@@ -164,6 +173,7 @@ function afterAttempt(before: Model, delivery: Delivery, history: History): Mode
     if (isBehind) return undefined;
     if (followsCommit && unexpected) return unexpected;
     if (hasChangedId() || hasReplacedEvent() || waiting.length === 0) return undefined;
+    if (isSqsDown && places[sent.length] === "after") failedType = waiting.map(typeOf)[0];
     if (isSqsDown) return "a failed send";
     sent.push(...waiting);
     return undefined;
@@ -196,7 +206,7 @@ function afterAttempt(before: Model, delivery: Delivery, history: History): Mode
     }
     if (isBehind && wanted.length > 0) features.push("a send is held until once");
     isBehind = false;
-    if (!isRefused) [place, mayBeMisled] = ["after", mayBeMisled || isSql];
+    if (!isRefused) [place, mayBeMisled] = ["after", isSql];
     const stop = sendUnlessHeld();
     if (stop) return stop;
     if (isRefused) return "refused";
@@ -238,11 +248,12 @@ function afterAttempt(before: Model, delivery: Delivery, history: History): Mode
       default: {
         const wasInDoubt = hasChangedId();
         wanted.push(step);
+        places.push(place);
         const isNew =
-          place === "before"
-            ? !before.known.includes(step)
-            : place === "after" && !before.known.some((old) => typeOf(old) === typeOf(step));
-        hasNewEvent ||= isNew;
+          place !== "rest" &&
+          ![...before.known.map(typeOf), before.failedType].includes(typeOf(step));
+        hasNewEvent ||=
+          place === "before" ? !before.known.includes(step) : isNew && !before.mayChangeIds;
         if (isNew && mayBeMisled && before.passed.includes(place))
           unexpected ??= `an unexpected event ${place === "before" ? "before" : "after"} once`;
         else if (isNew && followsCommit) features.push(`a new event may leave ${place} once`);
@@ -269,7 +280,8 @@ function afterAttempt(before: Model, delivery: Delivery, history: History): Mode
   const hasWaited = stop
     ? stop === "a refusal that is waited for"
     : end === "NotYet" && !hasCrashed;
-  if (place === "rest" && wanted.length === sent.length) passed = ["before", "after"];
+  const hasPassedBoth = place === "rest" || (place === "after" && hasReturned);
+  if (hasPassedBoth && wanted.length === sent.length) passed = ["before", "after"];
   if (hasCrashed) [assumed, passed] = [assumedAfterCrash, passedAfterCrash];
   else known = [...known, ...sent];
   return {
@@ -285,6 +297,7 @@ function afterAttempt(before: Model, delivery: Delivery, history: History): Mode
     assumed,
     known,
     passed,
+    failedType,
     mayChangeIds: before.mayChangeIds || (hasWaited && known.length > 0),
     hasSecondOnce: stop === "a second once",
     features,
