@@ -597,6 +597,21 @@ const ATTEMPT_FEATURES = [
 test("a retry writes no row twice, and contradicts no earlier attempt, whatever its handler decides", () =>
   playAll(attemptHistories, 200, ATTEMPT_FEATURES, (one) => playAttempts(world, pool, one)));
 
+test.each([
+  ["Postgres", "an unexpected event after once"],
+  ["DynamoDB", "a new event may leave after once"],
+] as const)("in %s, a retry that has read nothing meets: %s", async (database, feature) => {
+  const usual = { crashes: false, hasFunds: true, commitFault: undefined, isSqsDown: false };
+  const features = await playAttempts(world, pool, {
+    databases: { charge: database, debt: database },
+    deliveries: [
+      { ...usual, steps: ["order", "email"], end: "throw" },
+      { ...usual, steps: ["order", "audit/a", "email"], end: "return" },
+    ],
+  });
+  expect(features).toContain(feature);
+});
+
 // Running again
 
 const reopening: fc.Arbitrary<Reopening> = fc.record({
