@@ -43,15 +43,25 @@ test("99 rows have a digest, and writes with hundreds of attributes have none", 
   expect(digest([put({ pk: "a", ...Object.fromEntries(attributes) })])).toBeUndefined();
 });
 
-test("the order and the values of writes do not count", () => {
-  const committed = digest([charge(), put({ pk: "a", at: 1 })]);
-  const retry = digest([put({ pk: "a", at: 2 }), Charge.put({ id: "1", yen: 5 })]);
+test("the order of writes, their numbers and their times do not count", () => {
+  const committed = digest([charge(), put({ pk: "a", at: "09:00" })]);
+  const retry = digest([put({ pk: "a", at: "09:05" }), Charge.put({ id: "1", yen: 5 })]);
   expect(compareWrites(committed, retry)).toBe("same");
 });
 
 test.each<[string, WriteInput[], WriteInput[]]>([
   ["another entity", [charge()], [decline()]],
   ["another entity beside a common row", [set("a", "yen"), charge()], [set("a", "yen"), decline()]],
+  [
+    "another status without the charge",
+    [set("wallet", "yen"), put({ pk: "order", status: "paid" })],
+    [put({ pk: "order", status: "declined" })],
+  ],
+  [
+    "another flag without the charge",
+    [set("wallet", "yen"), put({ pk: "order", isPaid: true })],
+    [put({ pk: "order", isPaid: false })],
+  ],
   ["a put of other attributes", [put({ pk: "a", yen: 1 })], [put({ pk: "b", reason: "" })]],
   ["an update of other attributes", [set("a", "yen")], [set("b", "declines")]],
 ])("%s replaces a committed write", (_, committed, retry) => {
@@ -67,6 +77,13 @@ test.each<[string, WriteInput[], WriteInput[]]>([
   ["an update of the created row", [put({ pk: "a", yen: 1 })], [set("a", "yen")]],
   ["a further write", [charge()], [charge(), decline()]],
   ["fewer writes", [charge(), decline()], [charge()]],
+  [
+    "fewer writes with another time",
+    [charge(), put({ pk: "order", at: "09:00" })],
+    [put({ pk: "order", at: "09:05" })],
+  ],
+  ["fewer writes with an update", [charge(), put({ pk: "a", name: "Aoi" })], [set("a", "yen")]],
+  ["another name", [put({ pk: "a", name: "Aoi" })], [put({ pk: "a", name: "Aoi Sato" })]],
   ["no write", [charge()], []],
   ["a write after none", [], [charge()]],
   ["another check", [charge(), exists(Decline)], [charge(), set("a", "yen")]],
