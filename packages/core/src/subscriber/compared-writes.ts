@@ -9,7 +9,7 @@ import type { BusinessWrite } from "../definition/business-write.ts";
 import { getEntitySchema } from "../definition/entity-schema.ts";
 import type { Write } from "../definition/write.ts";
 
-/** The writes of one kind. It holds only hashes, because a key can be personal data. */
+/** The writes of one kind. Names, keys and words are hashed, because they can be personal data. */
 interface WriteGroup {
   /** `Put`, `Update` or `Delete`. */
   readonly action: string;
@@ -106,9 +106,9 @@ function listKindNames({ item }: Write, write: BusinessWrite | undefined): reado
   if (item.Put) return Object.keys(item.Put.Item ?? {});
   if (item.Update === undefined) return ["a delete"];
   const { UpdateExpression = "", ExpressionAttributeNames: names = {} } = item.Update;
-  // Each word except the values, which start with a colon. Keywords such as SET count too.
-  const words = UpdateExpression.match(/(?<![:\w])#?\w+/g) ?? [];
-  return words.map((word) => (word.startsWith("#") ? (names[word] ?? word) : word));
+  // Each token except the values, which start with a colon. Keywords such as SET count too.
+  const tokens = UpdateExpression.match(/(?<![:\w])#?\w+/g) ?? [];
+  return tokens.map((token) => (token.startsWith("#") ? (names[token] ?? token) : token));
 }
 
 const hash = (text: string): string =>
