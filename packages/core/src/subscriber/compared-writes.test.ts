@@ -84,6 +84,11 @@ test.each<[string, WriteInput[], WriteInput[]]>([
   ],
   ["fewer writes with an update", [charge(), put({ pk: "a", name: "Aoi" })], [set("a", "yen")]],
   ["another name", [put({ pk: "a", name: "Aoi" })], [put({ pk: "a", name: "Aoi Sato" })]],
+  [
+    "a random key without its optional attribute, beside another name",
+    [put({ pk: "7f3a", yen: 1, at: 2 }), put({ pk: "a", name: "Aoi" })],
+    [put({ pk: "c041", yen: 1 }), put({ pk: "a", name: "Aoi Sato" })],
+  ],
   ["no write", [charge()], []],
   ["a write after none", [], [charge()]],
   ["another check", [charge(), exists(Decline)], [charge(), set("a", "yen")]],
