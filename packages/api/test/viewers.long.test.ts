@@ -184,7 +184,7 @@ test("a problem has no secret", async () => {
 
 test("no alert has a secret", async () => {
   const messages: unknown[] = [];
-  const read = createScheduledOverview(world.context, { probes: true });
+  const read = createScheduledOverview(world.context);
   const alert = createAlerter(
     { name: "shop" },
     async (one) => void messages.push(one),

@@ -166,10 +166,9 @@ describe("at the routes", () => {
     );
   const open = async () => (await world.eventIds("kind=undelivered")).toSorted();
   const readOverview = () =>
-    createScheduledOverview(
-      { ...world.context, settings: { sweepIntervalSeconds: 60 } },
-      { probes: false },
-    )().then(({ overview }) => overview);
+    createScheduledOverview({ ...world.context, settings: { sweepIntervalSeconds: 60 } })().then(
+      ({ overview }) => overview,
+    );
   const codes = async () => (await readOverview()).causes.map(({ code }) => code);
   const takeFromMailer = () => world.take(world.messaging.events.url.replace(/[^/]+$/, "mailer"));
 

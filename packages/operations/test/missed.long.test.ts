@@ -252,7 +252,7 @@ test("no event is skipped between two pages, and each has the time of its record
 });
 
 test("an idle minute takes two calls, and an event whose counters were lost is still checked", async () => {
-  const read = createScheduledOverview(world.context, { probes: false });
+  const read = createScheduledOverview(world.context);
   await deploy("Mail");
   await lose("A");
   const calls: string[] = [];

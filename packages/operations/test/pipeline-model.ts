@@ -28,7 +28,7 @@ export const FAULTS = ["throws", "exits", "loops", "cannot start", "disabled"] a
 export type Mode = "healthy" | "slow" | "hot row" | "recurs" | "gives up" | (typeof FAULTS)[number];
 
 /** What an event does whatever the mode. `waits` is `NotYet`, `pauses` is `RetryAfter`, and `throws` a failing `load`. */
-type Habit = "throws" | "exits" | "waits" | "pauses";
+export type Habit = "throws" | "exits" | "waits" | "pauses";
 
 interface Message {
   readonly id: string;
@@ -53,6 +53,8 @@ export interface Options {
   readonly requestedSeconds?: number | undefined;
   /** How late SQS's counts are, at each request. */
   readonly lateSeconds?: () => number;
+  /** Adds what the model does not have, such as the result of a probe. */
+  readonly changeFacts?: (facts: Facts, mode: Mode) => Facts;
 }
 
 /** Each history has the same seconds, and formatting them would take a fifth of its time. */
@@ -71,7 +73,14 @@ export function createModel(options: Options = {}) {
   const counts: { waiting: number; in_flight: number }[] = [];
   const ages: { at: number; ageSeconds: number; knownAt: number }[] = [];
   const minutes: ReturnType<typeof buildMinute>[] = [];
-  const report = { finished: 0, late_at: 0, given_up: 0, gave_up_at: 0 };
+  const report = {
+    finished: 0,
+    late_at: 0,
+    given_up: 0,
+    gave_up_at: 0,
+    backlog_at: 0,
+    backlog_sent_at: 0,
+  };
   const alertsOf = createAlerts();
   let memory: Memory = {};
   /** Its messages wait in the queue of failures until the sweeper has imported them. */
@@ -122,8 +131,11 @@ export function createModel(options: Options = {}) {
           doneAt = now;
         }
         report.finished += 1;
-        if (isFifo && one.receives === 1 && now - one.sentAt > TIMEOUT)
+        if (isFifo && one.receives === 1 && now - one.sentAt > TIMEOUT) {
           report.late_at = now * 1_000;
+          report.backlog_at = now * 1_000;
+          report.backlog_sent_at = one.sentAt * 1_000;
+        }
         continue;
       }
       isHeld = isFifo;
@@ -167,7 +179,12 @@ export function createModel(options: Options = {}) {
     );
     const queue = buildQueueFacts(
       now,
-      { ...late, rows, oldest: !isEmpty && age?.ageSeconds ? age : undefined },
+      {
+        ...late,
+        rows,
+        oldest: !isEmpty && age?.ageSeconds ? age : undefined,
+        noneBefore: isEmpty ? undefined : age?.at,
+      },
       {
         isFifo,
         report: isSilent ? undefined : { ...report, finished_at: truth.finishedAt * 1_000 },
@@ -247,8 +264,8 @@ export function createModel(options: Options = {}) {
     const in_flight = all.filter(({ visibleAt }) => visibleAt > now).length;
     counts.push({ waiting: all.length - in_flight, in_flight });
     if (now % 60 === 0) {
-      // SQS leaves a message out of the age from its third receive.
-      const sentAt = all.find(({ receives }) => receives < 3)?.sentAt ?? now;
+      // A standard queue leaves a message out of the age from its third receive.
+      const sentAt = all.find(({ receives }) => isFifo || receives < 3)?.sentAt ?? now;
       ages.push({ at: sentAt * 1_000, ageSeconds: now - sentAt, knownAt: now + 150 });
     }
     // A wait whose attempts crash is stuck like any other message, once its row has expired.
@@ -256,8 +273,9 @@ export function createModel(options: Options = {}) {
     const waits = ({ row }: Message) => row?.reason === "not_yet" && row.expires_at > time;
     truth.oldestAt = all.find((one) => !waits(one))?.sentAt ?? Infinity;
     if (now % pollSeconds !== 0) return undefined;
-    const facts = { ...readFacts(), ...readGivenUp() };
-    const { overview, memory: next } = judgeOverview(facts, memory);
+    const modelled = { ...readFacts(), ...readGivenUp() };
+    const facts = options.changeFacts?.(modelled, mode) ?? modelled;
+    const { overview, memory: next, timerLimit } = judgeOverview(facts, memory);
     memory = next;
     const progress = isSubscriber
       ? overview.subscribers?.[0]?.progress
@@ -267,6 +285,7 @@ export function createModel(options: Options = {}) {
       state: slow ? "flowing slowly" : state,
       progress,
       causes: overview.causes,
+      timerLimit,
       activity: describePipelineActivity(overview, format),
       alerts:
         now % 60 === 0 ? alertsOf(overview, now * 1_000, undefined, findUnreadQueues(facts)) : [],
@@ -306,5 +325,9 @@ export function createModel(options: Options = {}) {
       givenUp = undefined;
     };
   }
-  return { step, run, send, release, giveUp, truth };
+
+  /** @returns when each message without a habit was sent, oldest first */
+  const listOrders = (): number[] =>
+    [...messages].filter(({ habit }) => habit === undefined).map(({ sentAt }) => sentAt);
+  return { step, run, send, release, giveUp, listOrders, truth };
 }

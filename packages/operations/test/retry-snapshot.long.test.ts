@@ -37,8 +37,7 @@ const PARTS = listRetryKinds("consumer").map(kinds.retrySnapshot);
 const seconds = (count: number) => {
   world.time.ahead += count * 1_000;
 };
-const sweep = async () =>
-  (await createScheduledOverview(world.context, { probes: false })()).overview;
+const sweep = async () => (await createScheduledOverview(world.context)()).overview;
 const overview = () => world.get("/overview?counts=cached");
 const counts = async () =>
   (await overview()).causes.map(({ code, count }: Record<string, string>) => `${code} ${count}`);

@@ -10,7 +10,7 @@ const world = useWorld(startApiWorld);
 
 async function readWith(cause: Overview["causes"][number]) {
   const context = { ...world.owner, settings: { sweepIntervalSeconds: 60 } };
-  const { overview, facts } = await createScheduledOverview(context, { probes: false })();
+  const { overview, facts } = await createScheduledOverview(context)();
   return { facts, overview: { ...overview, causes: [cause] } };
 }
 

@@ -31,7 +31,7 @@ async function causes(): Promise<string[]> {
  * @returns a function that runs the sweeper once a minute, and returns the alerts about groups
  */
 function createSweeps(texts: string[] = []) {
-  const readOverview = createScheduledOverview(world.context, { probes: false });
+  const readOverview = createScheduledOverview(world.context);
   let headings: string[] = [];
   const alert = createAlerter(
     { name: "shop" },
@@ -130,7 +130,7 @@ async function startMissed() {
   await world.rows.put("Ops", { kind: "subscriber_inbox", id: mail.inbox });
   const texts: string[] = [];
   const sweep = createSweeps(texts);
-  const readOverview = createScheduledOverview(world.context, { probes: false });
+  const readOverview = createScheduledOverview(world.context);
   /** Runs only the check, after each of these pauses. */
   async function check(...minutes: number[]): Promise<void> {
     for (const pause of minutes) {

@@ -55,6 +55,8 @@ export interface ErrorFacts {
   readonly stored_result?: true | undefined;
   /** Todoke has found a mistake in the app's code. `todoke start --once` then fails. */
   readonly mistake?: true | undefined;
+  /** No transaction could begin in Postgres, so the event itself is not the cause. */
+  readonly outage?: true | undefined;
 }
 
 export interface StoredFacts extends ErrorFacts {

@@ -1,7 +1,7 @@
 // A function that reads a queue reports its progress in one row of Ops. A function that crashes,
 // hangs or is not invoked reports nothing, and the overview concludes that from the missing report.
 
-import { behindSeconds } from "../base/limits.ts";
+import { behindSeconds, limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import type { ProgressColumns } from "../ops/columns.ts";
@@ -33,19 +33,24 @@ export interface BatchProgress {
 export const REPEAT_MILLISECONDS = 2_000;
 
 /**
- * Whether a message of a FIFO queue had its first attempt too late. While one group waits, only a
- * late first attempt shows that the other groups are behind. On a standard queue it would show
- * nothing, because a message there can have its own delay.
+ * When the oldest message of a FIFO queue was sent that had its first attempt in this batch. While
+ * one group waits, only a late first attempt shows that the other groups are behind. On a standard
+ * queue it would show nothing, because a message there can have its own delay.
  *
- * @param now epoch milliseconds
+ * @returns epoch milliseconds, or Infinity
  */
-export const isLate = ({ finished, retrySeconds }: BatchProgress, now: number): boolean =>
-  finished.some(
-    (record) =>
-      record.eventSourceARN.endsWith(".fifo") &&
-      receiveCount(record) === 1 &&
-      now - Number(record.attributes.SentTimestamp) > behindSeconds(retrySeconds) * 1_000,
-  );
+const findFirstSentTime = ({ finished }: BatchProgress): number =>
+  finished
+    .filter((record) => record.eventSourceARN.endsWith(".fifo") && receiveCount(record) === 1)
+    .reduce((first, { attributes }) => Math.min(first, Number(attributes.SentTimestamp)), Infinity);
+
+/** Whether a first attempt on a FIFO queue came after a backlog. @param now epoch milliseconds */
+export const isFromBacklog = (batch: BatchProgress, now: number): boolean =>
+  now - findFirstSentTime(batch) > limits.consumerTimeoutSeconds * 1_000;
+
+/** Whether it came so late that the function is behind. @param now epoch milliseconds */
+export const isLate = (batch: BatchProgress, now: number): boolean =>
+  now - findFirstSentTime(batch) > behindSeconds(batch.retrySeconds) * 1_000;
 
 /** @returns the function that reports one batch; it never throws */
 export function createProgressReporter(table: OpsTable) {
@@ -70,9 +75,11 @@ export function createProgressReporter(table: OpsTable) {
     // without it, the subscriber would still seem to give up everything.
     const isUrgent = (wasLate && !lastWasLate) || (lastGaveUpAll && !gaveUpAll);
     const save = (now: number) => {
+      const sentAt = isFromBacklog(batch, now) ? findFirstSentTime(batch) : undefined;
       const setClauses = [
         "finished_at = :now",
         ...(wasLate ? ["late_at = :now"] : []),
+        ...(sentAt ? ["backlog_at = :now, backlog_sent_at = :sentAt"] : []),
         ...(handlers === undefined ? [] : ["handlers = :handlers, handlers_at = :now"]),
         ...(name ? ["names_as_of = :now"] : []),
         ...(gaveUpAll ? ["gave_up_at = :now"] : []),
@@ -85,6 +92,7 @@ export function createProgressReporter(table: OpsTable) {
       ];
       const values = {
         ":now": now,
+        ":sentAt": sentAt || undefined,
         ":finished": unsavedFinished,
         ":givenUp": unsavedGivenUp || undefined,
         ":handlers": handlers,

@@ -312,6 +312,15 @@ const rows = {
     alert: "never",
     error: "aws",
   },
+  timers_waiting: {
+    part: "none",
+    mark: "none",
+    rank: 257,
+    page: "/sweeper",
+    // Timers that wait too long make their task fail, which has an alert.
+    alert: "never",
+    isWait: true,
+  },
   consumer_slow: {
     part: "consumer",
     mark: "slow",
@@ -377,6 +386,7 @@ export const causeMeanings: Readonly<Record<CauseCode, string>> = {
     "`load` of one event type throws or hangs, or its SQL function throws `RetryAfter`. It is `info` until these events make the consumer behind or stalled, and lasts while they are retried",
   subscriber_failing: "a subscriber reports errors",
   task_failing: "a task of the sweeper keeps failing. Its `reason` is the task's name",
+  timers_waiting: "due timers wait. Its `reason` is that of `sweeper.timers_waiting`",
   parked: "there are stopped events",
   dead_letters:
     "there are open dead letters. With `count`, they are only in the dead-letter queue until the sweeper's next run",

@@ -25,6 +25,7 @@ import { judgeOverview } from "./rules/judge.ts";
 import { buildNextMemory } from "./rules/parts.ts";
 import { judgeSubscriber } from "./rules/subscribers.ts";
 import { judgeSweeper } from "./rules/sweeper.ts";
+import type { TimerLimit } from "./rules/timers.ts";
 
 /**
  * Finds the current causes on the whole path of an event, from the queue to the subscribers.
@@ -41,6 +42,7 @@ export async function readOverview(
   readonly overview: c.Overview;
   readonly ignored: IgnoredReading;
   readonly facts: Facts;
+  readonly timerLimit: TimerLimit;
 }> {
   const flagsPromise = readOverviewFlags(context);
   const [store, firstFacts] = await Promise.all([
@@ -48,7 +50,7 @@ export async function readOverview(
     readFirstRound(query, flagsPromise, sources, context),
   ]);
   const facts = await readSecondRound(firstFacts, store.memory, sources, context);
-  const { overview, memory } = judgeOverview(facts, store.memory);
+  const { overview, memory, timerLimit } = judgeOverview(facts, store.memory);
   const { pipeline, subscribers = [] } = overview;
   const parts = [
     pipeline.consumer,
@@ -56,7 +58,7 @@ export async function readOverview(
     ...subscribers.map((subscriber) => subscriber.progress),
   ];
   await store.save(memory, parts.some(hasUnfinishedWork));
-  return { overview, ignored: firstFacts.ignored, facts };
+  return { overview, ignored: firstFacts.ignored, facts, timerLimit };
 }
 
 const hasUnfinishedWork = (progress: c.Progress | undefined): boolean => Boolean(progress?.waiting);

@@ -19,17 +19,16 @@ export type OverviewReading = Awaited<ReturnType<typeof readOverview>>;
  * found even while no page is open. It reads all retrying events, and stores a snapshot of each
  * long list for the API.
  *
- * @param probes whether to probe a consumer that is stalled or has retrying events. An alert can
- *   then name the error. And if most events only wait, nothing else shows an outage.
+ * It probes a consumer that is stalled or has retrying events. An alert can then name the error,
+ * and timers can tell an outage from one bad event. And if most events only wait, nothing else shows
+ * an outage.
+ *
  * @returns a function that throws if DynamoDB does not answer
  */
-export function createScheduledOverview(
-  context: HealthContext,
-  { probes }: { readonly probes: boolean },
-): () => Promise<OverviewReading> {
+export function createScheduledOverview(context: HealthContext): () => Promise<OverviewReading> {
   const prober = createProber(context);
   // Under `sst dev`, a probe waits long for a machine that may be off.
-  const mayProbe = probes && !context.consumer?.live;
+  const mayProbe = !context.consumer?.live;
   const probe: Prober = async (consumerState) =>
     mayProbe && consumerState.isHeldUp ? prober(consumerState) : NOT_PROBED;
   const openMemory = createOverviewMemory(context, { savesIdle: true });

@@ -4,6 +4,7 @@ import { For, Show } from "solid-js";
 import { Panel } from "../../components/panel.tsx";
 import { CodeBlock, Id } from "../../components/values.tsx";
 import { TimerTable } from "../../rows/timer-table.tsx";
+import { TimersWaiting } from "../../rows/timers-waiting.tsx";
 import { t } from "../../text/text.ts";
 
 /** The timers that an event has set. Operators also get the messages of those that wait. */
@@ -11,6 +12,9 @@ export function EventTimers(props: { timers: readonly Timer[] }): JSX.Element {
   const withBody = () => props.timers.filter(({ body }) => body !== undefined);
   return (
     <>
+      <Show when={props.timers.some(({ state }) => state === "late")}>
+        <TimersWaiting />
+      </Show>
       <Panel flush title={t().timers.title}>
         <TimerTable timers={props.timers} />
       </Panel>

@@ -1,8 +1,8 @@
-// The overview's card for a task of the sweeper that keeps failing.
+// The overview's cards for the sweeper's tasks: one that keeps failing, and timers that wait.
 
 import type { Cause } from "@todoke/operations/contract";
 import type { Format } from "../format.ts";
-import type { Card } from "./card.ts";
+import type { Card, Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
 
 /** AWS's names of a refused permission. */
@@ -32,4 +32,15 @@ export function buildTaskCard(cause: Cause, { t, moment, relative }: Format): Ca
 
 export const taskCards = {
   task_failing: ({ cause, format }: CardFacts): Card => buildTaskCard(cause, format),
+
+  timers_waiting({ overview, format, buttons, since }: CardFacts): Wording {
+    const { reason = "unknown" } = overview.sweeper.timers_waiting ?? {};
+    const words = format.t().timers.waiting;
+    return {
+      title: words.title,
+      effect: words.since(since),
+      advice: words.reasons[reason],
+      button: buttons.sweeper,
+    };
+  },
 };

@@ -86,7 +86,7 @@ export const words = {
       title: "Clock",
       ahead: (by: string) => `${by} ahead of this machine`,
       steps: { minutes: "+ 2 minutes", day: "+ 1 day", month: "+ 31 days" },
-      hint: "Timers that become due are sent. Inbox rows of sent events expire after 30 days by default. Their receipts stay.",
+      hint: "Timers that become due are sent, unless they wait for earlier events. Inbox rows of sent events expire after 30 days by default. Their receipts stay.",
       done: (rows: string) => `The clock was advanced; ${of(rows, "expired row")} deleted.`,
     },
     reset: {

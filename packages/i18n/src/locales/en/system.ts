@@ -39,7 +39,7 @@ export const words = {
       title: "Pause the consumer",
       submit: "Pause",
       placeholder: "The last deploy writes wrong totals",
-      body: "Lambda stops delivering messages, which can take about a minute. They wait in the queue, and so do the events of timers that fire. A deploy keeps the pause, unless it switches to another queue.",
+      body: "Lambda stops delivering messages, which can take about a minute. They wait in the queue, and timers wait until the consumer has caught up. A deploy keeps the pause, unless it switches to another queue.",
       done: "The pause was requested.",
     },
     resume: {

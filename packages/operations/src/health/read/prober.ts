@@ -15,8 +15,8 @@ import { NOT_PROBED, type Probed } from "../facts.ts";
 const HEALTHY_MILLISECONDS = 10_000;
 const FAILING_MILLISECONDS = 3_000;
 /**
- * If the app has alerts, the sweeper probes a stalled consumer once a minute. After a longer gap
- * without an answer, a failure may be that of a new outage, so the earlier failures are forgotten.
+ * The sweeper probes a stalled consumer once a minute. After a longer gap without an answer, a
+ * failure may be that of a new outage, so the earlier failures are forgotten.
  */
 const GAP_MILLISECONDS = 150_000;
 /** Longer than the 10 seconds that Lambda allows for a start. */

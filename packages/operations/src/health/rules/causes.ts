@@ -27,7 +27,7 @@ import {
   summarizeFailures,
 } from "./retries.ts";
 import { findMissingSubscribers, summarizeSubscriberErrors } from "./subscribers.ts";
-import { describeFailingTasks } from "./sweeper.ts";
+import { describeFailingTasks, describeWaitingTimers } from "./sweeper.ts";
 import { findIgnoringDeploy } from "./traffic.ts";
 import { describeWaits } from "./waits.ts";
 import { describeWebhooks } from "./webhooks.ts";
@@ -75,6 +75,7 @@ export const findCauses = (situation: Situation): c.Cause[] =>
     ...describeSubscribers(situation),
     ...describeSweeper(situation),
     ...describeFailingTasks(situation.sweeper.failing_tasks),
+    ...describeWaitingTimers(situation.sweeper),
     ...describeGivenUp(situation),
     ...describeAlertFailure(situation),
   ].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
@@ -419,9 +420,9 @@ function estimateCatchUpSeconds({ backlog, sweeper, runs }: Situation): number {
 
 function describeSweeper(situation: Situation): c.Cause[] {
   const { sweeper, backlog } = situation;
-  const { state, pause, last_run } = sweeper;
+  const { state, pause, last_run, timers_waiting } = sweeper;
   if (pause) {
-    const isHarmless = pause.until !== undefined && backlog.stale.count === 0;
+    const isHarmless = pause.until !== undefined && backlog.stale.count === 0 && !timers_waiting;
     return [{ code: "sweeper_paused", severity: isHarmless ? "info" : "warning", since: pause.at }];
   }
   // The sweeper needs DynamoDB too, even to record that it ran.

@@ -12,6 +12,7 @@ import { withRecovering } from "./recovering.ts";
 import { selectFailedRows } from "./retries.ts";
 import { judgeSubscriber } from "./subscribers.ts";
 import { judgeSweeper } from "./sweeper.ts";
+import { findTimerLimit, type TimerLimit } from "./timers.ts";
 import { findLastEventTime, summarizeRecentWork } from "./traffic.ts";
 
 /**
@@ -24,7 +25,7 @@ import { findLastEventTime, summarizeRecentWork } from "./traffic.ts";
 export function judgeOverview(
   facts: Facts,
   before: Memory,
-): { overview: c.Overview; memory: Memory } {
+): { overview: c.Overview; memory: Memory; timerLimit: TimerLimit } {
   const { queues, topic, backlog, probed, now } = facts;
   const [eventQueue, ...otherQueues] = queues;
   const work = summarizeRecentWork(facts);
@@ -95,6 +96,7 @@ export function judgeOverview(
   return {
     overview,
     memory: buildNextMemory(before, [consumerQueue, publishing, ...subscriberQueues]),
+    timerLimit: findTimerLimit(facts, consumerQueue),
   };
 }
 

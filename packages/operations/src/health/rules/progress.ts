@@ -244,7 +244,10 @@ function trackPile(before: Pile | undefined, waiting: number, limits: Limits, no
 }
 
 /** The oldest message, unless its age was measured before `emptyAt`, and so is out of date. */
-function findCurrentOldest({ oldest }: Sample, emptyAt: number): OldestMessage | undefined {
+function findCurrentOldest(
+  { oldest }: Pick<Sample, "oldest">,
+  emptyAt: number,
+): OldestMessage | undefined {
   return oldest && oldest.at + oldest.ageSeconds * 1_000 > emptyAt ? oldest : undefined;
 }
 
@@ -318,6 +321,15 @@ export const computeAttemptLimit = ({ timeoutSeconds }: Limits): number =>
 
 const isOld = (oldest: Sample["oldest"], limits: Limits): boolean =>
   (oldest?.ageSeconds ?? 0) * 1_000 > computeAttemptLimit(limits);
+
+/** The oldest message, if it belongs to the current backlog and has waited longer than an attempt. */
+export function findOldMessage(
+  oldest: Sample["oldest"],
+  { emptyAt }: PartMemory,
+  limits: Limits,
+): OldestMessage | undefined {
+  return isOld(oldest, limits) ? findCurrentOldest({ oldest }, emptyAt) : undefined;
+}
 
 /** @returns since when work has waited without progress, if that is longer than the timeout */
 function findStallStart(

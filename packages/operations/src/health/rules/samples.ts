@@ -120,7 +120,7 @@ export function buildQueueSample(
  * @param held the rows of waits, or of waits and pauses
  * @param failures rows that are known to be neither
  */
-function countHeld(
+export function countHeld(
   held: readonly RetryRow[],
   failures: readonly RetryRow[],
   { waiting, delayed, in_flight, retries, readAt: now }: QueueContent,

@@ -32,6 +32,9 @@ export const describeFailingTasks = (tasks: c.Sweeper["failing_tasks"] = []): c.
     ...failure,
   }));
 
+export const describeWaitingTimers = ({ timers_waiting }: c.Sweeper): c.Cause[] =>
+  timers_waiting ? [{ code: "timers_waiting", severity: "info", ...timers_waiting }] : [];
+
 /** The sweeper's state, from its last runs and its pause. */
 export function judgeSweeper(
   { flag, runs, intervalSeconds }: SweeperFacts,
@@ -59,6 +62,7 @@ export function judgeSweeper(
   return {
     state: chooseState(),
     failing_tasks: listFailingTasks(flag),
+    timers_waiting: flag?.timers?.waiting,
     pause,
     last_run: lastRun,
     missed_runs: missedRuns,

@@ -1,0 +1,149 @@
+// The rule that holds timers back, in a model with AWS's late counts and late ages.
+// postgres/test/timers-wait.system.postgres.test.ts does the same with real processes.
+import { isoTime } from "@todoke/core/base/time";
+import type { TimerState } from "@todoke/core/ops/timer-state";
+import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
+import { describe, expect, test, vi } from "vitest";
+import { createSeededRandom } from "../../lab/src/explore/random.ts";
+import { createModel, FAULTS, type Habit, type Mode, type Options } from "./pipeline-model.ts";
+
+/** For a longer search: `SEEDS=500 npm test -- packages/operations/test/timer-limit.long.test.ts`. */
+const FIRST_SEEDS = Array.from({ length: Number(process.env.SEEDS ?? 20) }, (_, seed) => seed);
+/** In 335, a run comes just after a pause, while a FIFO group is blocked. */
+const SEEDS = [...new Set([...FIRST_SEEDS, 335])];
+vi.setConfig({ testTimeout: Math.max(60_000, SEEDS.length * 2_000) });
+
+/** The model with a sweeper that runs each minute. All times are seconds. */
+function createSweptModel(options: Options = {}) {
+  let timers: TimerState = {};
+  function changeFacts(facts: Facts, mode: Mode): Facts {
+    const source = mode === "throws" ? "dynamodb" : mode === "cannot start" && "consumer";
+    const at = isoTime(facts.now);
+    const failing = source ? [{ source, since: at, failed_at: at, error: "Error" } as const] : [];
+    const isProbed = facts.queues[0].content?.retries.rows.length || mode === "cannot start";
+    return {
+      ...facts,
+      consumer: { state: mode === "disabled" ? "paused" : "running" },
+      probed: isProbed ? { ...NOT_PROBED, failing } : NOT_PROBED,
+      sweeper: { ...facts.sweeper, flag: { timers } },
+    };
+  }
+  const model = createModel({ isQuick: true, ...options, pollSeconds: 60, changeFacts });
+  /** All timers that were due until then are sent. */
+  let sentUntil = model.truth.now;
+
+  /** @returns for each run, how late the first waiting timer is after it, and what it has overtaken */
+  function pass(seconds: number, mode: Mode, arrive: (second: number) => number = () => 0) {
+    return Array.from({ length: seconds }, (_, second) => {
+      const seen = model.step(mode, arrive(second));
+      if (seen === undefined) return [];
+      const { until, reason, consumerState } = seen.timerLimit;
+      timers = consumerState;
+      const { now } = model.truth;
+      const isNew = (sentAt: number) => sentAt > sentUntil && sentAt <= until / 1_000;
+      const overtakenAges = model
+        .listOrders()
+        .filter(isNew)
+        .map((sentAt) => now - sentAt);
+      sentUntil = Math.max(sentUntil, until / 1_000);
+      return { lag: now - sentUntil, reason, overtakenAges };
+    }).flat();
+  }
+  return { ...model, pass };
+}
+
+const MINUTE = 60;
+const HOUR = 60 * MINUTE;
+const perSecond = (count: number) => () => count;
+const every = (seconds: number) => (second: number) => Number(second % seconds === 0);
+const maxLag = (runs: readonly { lag: number }[]) => Math.max(...runs.map(({ lag }) => lag));
+
+describe.each([{ isFifo: false }, { isFifo: true }])("fifo: $isFifo", ({ isFifo }) => {
+  test.each([1, 20])("a healthy consumer with %i events a second costs half a minute", (rate) => {
+    const { pass } = createSweptModel({ isFifo, lateSeconds: () => 30 });
+    expect(maxLag(pass(20 * MINUTE, "healthy", perSecond(rate)))).toBeLessThanOrEqual(31);
+  });
+
+  test("random outages overtake no event that SQS has counted, and timers catch up after each", () => {
+    for (const seed of SEEDS) {
+      const random = createSeededRandom(seed);
+      const pick = <T>(all: readonly T[]) => all[Math.floor(random() * all.length)] as T;
+      const late = pick([0, 20, 60]);
+      const { pass, send } = createSweptModel({
+        isFifo,
+        isQuick: random() < 0.7,
+        concurrency: pick([2, 1_000]),
+        requestedSeconds: 86_400,
+        lateSeconds: () => Math.floor(random() * (late + 1)),
+      });
+      const arrive = every(pick([1, 2, 50, 170]));
+      const habit = pick<Habit | undefined>([undefined, "throws", "waits", "pauses"]);
+      if (habit) send(habit);
+      pass(10 * MINUTE, "healthy", arrive);
+      for (let phase = 0; phase < 3; phase++) {
+        const fault = pick(FAULTS);
+        const seconds = 5 * MINUTE + Math.floor(random() * 20 * MINUTE);
+        const runs = [...pass(seconds, fault, arrive), ...pass(15 * MINUTE, "healthy", arrive)];
+        const story = `seed ${seed}: ${fault} for ${seconds} s, ${habit}`;
+        const ages = runs.flatMap(({ overtakenAges }) => overtakenAges);
+        expect
+          .soft(
+            ages.filter((age) => age > late),
+            story,
+          )
+          .toEqual([]);
+        expect.soft(runs.at(-1)?.lag, story).toBeLessThanOrEqual(2 * MINUTE);
+      }
+    }
+  });
+
+  test.each<[Habit, number]>([
+    ["throws", 3 * MINUTE],
+    ["waits", 31],
+    ["pauses", 31],
+  ])("one event that %s for hours delays timers by at most %i seconds", (habit, seconds) => {
+    for (const arrive of [perSecond(0), perSecond(1)]) {
+      const { pass, send } = createSweptModel({ isFifo, requestedSeconds: 86_400 });
+      pass(5 * MINUTE, "healthy", arrive);
+      send(habit);
+      expect(maxLag(pass(10 * MINUTE, "healthy", arrive))).toBeLessThanOrEqual(seconds);
+      expect(maxLag(pass(HOUR, "healthy", arrive))).toBeLessThanOrEqual(31);
+    }
+  });
+});
+
+test.each<Habit | undefined>([undefined, "throws", "pauses"])(
+  "timers follow a backlog that never ends, also beside an event that %s",
+  (habit) => {
+    // The consumer finishes ten events a second, and stays five minutes behind.
+    const { pass, send, listOrders } = createSweptModel({
+      concurrency: 1,
+      requestedSeconds: 86_400,
+    });
+    if (habit) send(habit);
+    pass(5 * MINUTE, "healthy");
+    const runs = [
+      ...pass(5 * MINUTE, "disabled", perSecond(10)),
+      ...pass(40 * MINUTE, "healthy", perSecond(10)),
+    ];
+    expect(listOrders().length).toBeGreaterThan(2_900);
+    expect(maxLag(runs)).toBeLessThanOrEqual(11 * MINUTE);
+    expect(runs.at(-1)?.reason).toBe("consumer_behind");
+    expect(runs.flatMap(({ overtakenAges }) => overtakenAges)).toEqual([]);
+  },
+);
+
+test("beside a blocked FIFO group, timers follow the backlog of the other groups", () => {
+  const { pass, send, listOrders } = createSweptModel({ isFifo: true, concurrency: 1 });
+  for (let count = 0; count < 1_000; count++) send("throws", "blocked");
+  pass(10 * MINUTE, "healthy");
+  // The consumer finishes one batch a second, and each of these orders has a group of its own.
+  const runs = Array.from({ length: 20 * MINUTE }, (_, second) => {
+    for (let count = second < 3 * MINUTE ? 2 : 1; count > 0; count--)
+      send(undefined, `${second}/${count}`);
+    return pass(1, "healthy");
+  }).flat();
+  expect(listOrders().length).toBeGreaterThan(170);
+  expect(maxLag(runs)).toBeLessThanOrEqual(5 * MINUTE);
+  expect(runs.flatMap(({ overtakenAges }) => overtakenAges)).toEqual([]);
+});
