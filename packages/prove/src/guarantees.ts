@@ -289,6 +289,66 @@ function judgePayloadExpiry({ end, hasTtl }: Evidence): Verdict {
   });
 }
 
+function judgeTimers({ end, hasSettled }: Evidence): Verdict {
+  const { near, distant, refused: ofRefusedEvents } = plan.timers;
+  const isStored = ({ id }: PlannedEvent) => end.timers.has(id);
+  const isApplied = (event: PlannedEvent) => timesWritten(end, event) > 0;
+  const wasSent = (event: PlannedEvent) =>
+    isApplied(event) || findInvocations(end, event).length > 0;
+  /** Undefined if the event that sets the timer was not recorded. */
+  const getDueTime = ({ id }: PlannedEvent) => end.rows.get(keys.dueTime(id))?.n;
+  const isSet = (event: PlannedEvent) => getDueTime(event) !== undefined;
+  const early = near.filter((event) =>
+    findInvocations(end, event).some(
+      ({ startedAt }) => startedAt < (getDueTime(event) ?? 0) - CLOCK_MILLISECONDS,
+    ),
+  );
+  const unfinished = [
+    formatFinding(
+      "due, and not applied",
+      near.filter((event) => isSet(event) && !isApplied(event)),
+    ),
+    formatFinding(
+      "applied, but its timer is not deleted",
+      near.filter((event) => isApplied(event) && isStored(event)),
+    ),
+  ];
+  return decideVerdict({
+    violations: [
+      formatFinding("sent early", [...early, ...distant.filter(wasSent)]),
+      formatFinding(
+        "applied more than once",
+        near.filter((event) => timesWritten(end, event) > 1),
+      ),
+      formatFinding(
+        "not due yet, and its timer is missing",
+        distant.filter((event) => isSet(event) && !isStored(event) && !wasSent(event)),
+      ),
+      formatFinding(
+        "set by an event that was not recorded",
+        [...near, ...distant, ...ofRefusedEvents].filter(
+          (event) => !isSet(event) && (isStored(event) || wasSent(event)),
+        ),
+      ),
+      // If messages were still waiting when the time was over, the sweeper may have held the timers
+      // back on purpose.
+      ...(hasSettled ? unfinished : []),
+    ],
+    untried: [
+      formatFinding(
+        "not recorded",
+        plan.settingTimers.recorded.filter((event) => !isApplied(event)),
+      ),
+      formatFinding(
+        "not refused",
+        plan.settingTimers.refused.filter((event) => !findPlannedDeadLetter(end, event)),
+      ),
+      ...unfinished,
+    ],
+    held: `${near.length} timers ran once, not early, and were deleted. ${distant.length} later ones still wait, and refused events set none`,
+  });
+}
+
 export const guarantees: Judges = {
   "one effect": judgeOneEffect,
 
@@ -498,7 +558,7 @@ export const guarantees: Judges = {
     });
   }),
 
-  timers: "this command's app sets none",
+  timers: judgeTimers,
 
   "safe by default": "this command's app has no mistake",
 

@@ -34,6 +34,7 @@ async function readTables(stage: Stage): Promise<string[]> {
   const plannedEvents = [
     ...planned,
     ...plan.mismatches,
+    ...plan.settingTimers.refused,
     plan.loop.refused,
     plan.redrivenLoop.refused,
   ];

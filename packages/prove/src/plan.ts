@@ -1,5 +1,12 @@
 // The events that `npm run prove` sends, and what must become of each.
-import { type Fault, formatSeriesId, type Series, types } from "./app/payload.ts";
+import {
+  type Fault,
+  formatDueId,
+  formatSeriesId,
+  type Series,
+  type TimerName,
+  types,
+} from "./app/payload.ts";
 
 export const components = ["standard", "fifo"] as const;
 export type Component = (typeof components)[number];
@@ -166,6 +173,27 @@ const salesWithCopies = sales.flatMap((sale, index) => [
   sales[index - sales.length / 2] ?? sale,
 ]);
 
+/** On each queue, one event that sets timers is recorded, and the condition of another fails. */
+const settingTimers = {
+  recorded: onBoth((component) => planEvent(component, "timer", { type: types.setsTimers })),
+  refused: onBoth((component) =>
+    planEvent(component, "refused-timer", {
+      type: types.setsTimers,
+      fault: "condition-fails",
+      refusal: "business_conflict",
+    }),
+  ),
+};
+
+/** The sweeper sends these events, and not the command. */
+const planDueEvents = (settingEvents: readonly PlannedEvent[], name: TimerName): PlannedEvent[] =>
+  settingEvents.map(({ component, id }) => ({
+    component,
+    id: formatDueId(id, name),
+    type: types.due,
+    text: TEXT,
+  }));
+
 export const plan = {
   first,
   alone,
@@ -173,6 +201,9 @@ export const plan = {
   /** A copy right behind its event can overlap with it. The copies at the end find it sent. */
   together: [
     ...followers,
+    // Early, so that the timers become due while the command waits for other events.
+    ...settingTimers.recorded,
+    ...settingTimers.refused,
     ...many.flatMap((event, index) =>
       healthy.includes(event) && index % 4 === 0 ? [event, event] : event,
     ),
@@ -193,9 +224,19 @@ export const plan = {
   /** An operator sends them again within the five minutes in which a FIFO topic drops copies. */
   resent: onBoth((component) => planEvent(component, "resent")),
   retriedWhenIdle,
+  settingTimers,
+  /** The due events of the timers. Only those of `near` may run. */
+  timers: {
+    near: planDueEvents(settingTimers.recorded, "near"),
+    distant: planDueEvents(settingTimers.recorded, "distant"),
+    refused: [
+      ...planDueEvents(settingTimers.refused, "near"),
+      ...planDueEvents(settingTimers.refused, "distant"),
+    ],
+  },
 };
 
-/** Each id once, in the order of sending. A series has a judge of its own, and is not here. */
+/** Each id once, in the order of sending. Series and timers have their own judges, and are not here. */
 export const planned: readonly PlannedEvent[] = [
   ...first,
   ...alone,

@@ -63,6 +63,7 @@ function calmRun(): Open {
       valid.map(({ id }) => [id, { event_id: id, status: "sent", sent_at: sentAt, ttl }]),
     ),
     receipts: new Map(valid.map(({ id }) => [id, ["event_id"]])),
+    timers: new Set(),
     deadLetters: [
       endOfLoop("loop-17"),
       ...letters.map(({ id, refusal }) => ({
@@ -155,7 +156,6 @@ test("the check, the removal and the actions must be tried, but no line that nee
   );
   expect(namesWith("not tried", evidence).filter((name) => !missing.includes(name))).toEqual([
     "sent with the commit",
-    "timers",
     "safe by default",
     "steps of a subscriber",
     "conflicting transactions are retried",
@@ -517,6 +517,119 @@ test.for<[string, string, string, (run: Open) => unknown]>([
   expect(lineOf(name, run)?.result).toBe("held");
   change(run);
   expect(lineOf(name, run)).toEqual({ name, result, detail: expect.stringContaining(detail) });
+});
+
+/** Both near timers were due at 31 seconds, and ran at 40. The distant ones wait. */
+function runWithTimers(): Open {
+  const run = calmRun();
+  for (const id of ["standard-timer", "fifo-timer"]) {
+    run.end.rows.set(keys.event("consumer", id), { n: 1 });
+    run.end.rows.set(keys.dueTime(`${id}-near`), { n: 31_000 });
+    run.end.rows.set(keys.dueTime(`${id}-distant`), { n: 86_401_000 });
+    run.end.rows.set(keys.event("consumer", `${id}-near`), { n: 1 });
+    run.end.invocations.push(invocation("consumer", `${id}-near`, 40_000));
+    run.end.timers.add(`${id}-distant`);
+  }
+  for (const event_id of ["standard-refused-timer", "fifo-refused-timer"])
+    run.end.deadLetters.push({ event_id, reason: "business_conflict", status: "open" });
+  return run;
+}
+const deliver = (id: string, time: number) => (run: Open) =>
+  run.end.invocations.push(invocation("consumer", id, time));
+function neverFire(run: Open): void {
+  run.end.timers.add("fifo-timer-near");
+  run.end.rows.delete(keys.event("consumer", "fifo-timer-near"));
+  run.end.invocations.pop();
+}
+
+test.for<[string, string, string, (run: Open) => unknown]>([
+  ["a timer never fires", "failed", "due, and not applied: fifo-timer-near", neverFire],
+  [
+    "a timer is deleted without being sent",
+    "failed",
+    "due, and not applied: fifo-timer-near",
+    (run) => {
+      neverFire(run);
+      run.end.timers.delete("fifo-timer-near");
+    },
+  ],
+  [
+    "the sweeper cannot delete",
+    "failed",
+    "applied, but its timer is not deleted: standard-timer-near",
+    (run) => run.end.timers.add("standard-timer-near"),
+  ],
+  [
+    "a due event is applied twice",
+    "failed",
+    "applied more than once: fifo-timer-near",
+    (run) => (written(run, "fifo-timer-near").n = 2),
+  ],
+  [
+    "a timer fires one second early",
+    "failed",
+    "sent early: fifo-timer-near",
+    deliver("fifo-timer-near", 30_000),
+  ],
+  [
+    "tomorrow's timer fires in a stage that has not settled",
+    "failed",
+    "sent early: fifo-timer-distant",
+    (run) => {
+      run.hasSettled = false;
+      deliver("fifo-timer-distant", 40_000)(run);
+    },
+  ],
+  [
+    "tomorrow's timer is lost",
+    "failed",
+    "not due yet, and its timer is missing: fifo-timer-distant",
+    (run) => run.end.timers.delete("fifo-timer-distant"),
+  ],
+  [
+    "a refused event has left a timer",
+    "failed",
+    "set by an event that was not recorded: fifo-refused-timer-distant",
+    (run) => run.end.timers.add("fifo-refused-timer-distant"),
+  ],
+  [
+    "the timer of a refused event has fired",
+    "failed",
+    "set by an event that was not recorded: fifo-refused-timer-near",
+    deliver("fifo-refused-timer-near", 40_000),
+  ],
+  [
+    "a timer waits behind a backlog",
+    "not tried",
+    "due, and not applied: fifo-timer-near",
+    (run) => {
+      run.hasSettled = false;
+      neverFire(run);
+    },
+  ],
+  [
+    "no condition has failed",
+    "not tried",
+    "not refused: fifo-refused-timer",
+    (run) => run.end.deadLetters.pop(),
+  ],
+])("timers: if %s, the result is %s", ([, result, detail, change]) => {
+  const run = runWithTimers();
+  expect(lineOf("timers", run)?.result).toBe("held");
+  change(run);
+  expect(lineOf("timers", run)).toEqual({ name: "timers", result, detail });
+});
+
+test("a timer may be sent twice, if its event is applied once", () => {
+  const run = runWithTimers();
+  deliver("fifo-timer-near", 100_000)(run);
+  expect(lineOf("timers", run)?.result).toBe("held");
+});
+
+test("a run that has set no timer is incomplete", () => {
+  const findings = { steps: {}, evidence: calmRun(), errors: [], mayExist: false };
+  expect(listUntriedLines(findings)).toContain("timers");
+  expect(lineOf("timers", calmRun())?.detail).toContain("not recorded: standard-timer, fifo-timer");
 });
 
 test("a retry behind a backlog is not late, if one on the idle stage is early", () => {

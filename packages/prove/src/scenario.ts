@@ -2,7 +2,8 @@
 // the evidence of what the stage did. It judges nothing.
 //
 // `start` checks that a first event gets through. `run` then causes the faults, waits until the
-// queues are empty, sends again, replays and redrives through the API, and waits once more.
+// queues are empty, sends again, replays and redrives through the API, and waits once more. Last,
+// it waits for the due timers.
 import { randomBytes } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import { errorText } from "@todoke/core/base/errors";
@@ -31,6 +32,7 @@ import {
   takeSnapshot,
   takeStillSnapshot,
   timesHandled,
+  timesWritten,
 } from "./snapshot.ts";
 import type { Answer, Stage } from "./stage.ts";
 import { keepsFailing, type TaskFailure } from "./sweeper-tasks.ts";
@@ -228,6 +230,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     const refused = [
       ...planned.filter(({ refusal }) => refusal),
       ...plan.mismatches,
+      ...plan.settingTimers.refused,
       plan.loop.refused,
     ];
     const killed = listEventsWithFault("die-after-commit", "die-after-publish");
@@ -313,6 +316,20 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     return failures;
   }
 
+  /**
+   * The sweeper can hold timers back while the consumer fails or has a backlog, and the proof causes
+   * both. So this wait comes last, when the queues are empty. Usually the timers have run by then.
+   */
+  async function waitForTimers(seconds: number): Promise<void> {
+    await pollUntil(seconds, (snapshot) => {
+      const areDone = plan.timers.near.every(
+        (event) => timesWritten(snapshot, event) > 0 && !snapshot.timers.has(event.id),
+      );
+      if (!areDone) sayNowAndThen("Waiting for the due timers");
+      return areDone;
+    });
+  }
+
   async function run(): Promise<Evidence> {
     const { hasSettled, seconds, webhook } = await causeFaults();
     const beforeActions = await recordSnapshot();
@@ -328,6 +345,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
         findPlannedDeadLetter(snapshot, plan.redrivenLoop.refused) !== undefined &&
         plan.resent.every((event) => findDeliveredCopies(snapshot, event).size > 1),
     );
+    await waitForTimers(hasSettled && hasSettledAgain ? waits.timerSeconds : waits.faultSeconds);
 
     say("Counting the rows");
     const ttls = await callWithRetries(() =>

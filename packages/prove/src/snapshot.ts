@@ -5,6 +5,7 @@ import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { isRowKey } from "@todoke/core/inbox/keys";
 import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
+import { readTimer } from "@todoke/core/inbox/timer";
 import * as z from "zod";
 import { type Invocation, Note } from "./app/note.ts";
 import { CONSUMER, keys } from "./app/payload.ts";
@@ -38,6 +39,8 @@ export interface Snapshot {
   readonly inbox: ReadonlyMap<string, InboxRow>;
   /** The names of each receipt's attributes, by event id. */
   readonly receipts: ReadonlyMap<string, readonly string[]>;
+  /** The ids of the due events whose timers are stored in the inbox. */
+  readonly timers: ReadonlySet<string>;
   /** Without undelivered notifications. */
   readonly deadLetters: readonly DeadLetter[];
   /** The oldest first. */
@@ -66,6 +69,7 @@ export async function takeSnapshot({ outputs, scan }: Stage): Promise<Snapshot> 
     ),
     inbox: new Map(row.map(readRow).map((inboxRow) => [inboxRow.event_id, inboxRow])),
     receipts: new Map(receipt.map((item) => [readReceipt(item).event_id, Object.keys(item)])),
+    timers: new Set(inbox.flatMap((item) => readTimer(item)?.eventId ?? [])),
     deadLetters: deadLetters
       // The table also holds other items, such as the bodies of dead letters.
       .filter(({ sk }) => sk?.S === "row")

@@ -16,6 +16,11 @@ export interface Waits {
   readonly faultSeconds: number;
   /** A task of the sweeper that fails for so long has failed in three runs. */
   readonly taskFailingSeconds: number;
+  /**
+   * For the due timers, once the queues are empty. The sweeper can hold timers back for about five
+   * minutes after the consumer has failed, and then needs another run.
+   */
+  readonly timerSeconds: number;
   /** For AWS to answer again. */
   readonly offlineSeconds: number;
   /** For all events to finish. Each other step gets at most half of it. */
@@ -31,6 +36,7 @@ export const onAws: Waits = {
   ageSeconds: 120,
   faultSeconds: 60,
   taskFailingSeconds: 110,
+  timerSeconds: 420,
   offlineSeconds: 300,
   mostSeconds: 900,
 };
@@ -43,6 +49,7 @@ export const inRehearsal: Waits = {
   ageSeconds: 20,
   faultSeconds: 60,
   taskFailingSeconds: 15,
+  timerSeconds: 60,
   offlineSeconds: 60,
   mostSeconds: 400,
 };

@@ -25,7 +25,6 @@ test("the command of the manual proves the guarantees, and removes its stage", s
   expect(namesWith("failed", report), said).toEqual([]);
   expect(namesWith("not tried", report), said).toEqual([
     "sent with the commit",
-    "timers",
     "safe by default",
     "steps of a subscriber",
     "conflicting transactions are retried",

@@ -1,11 +1,21 @@
 // The event definitions of the app that `npm run prove` deploys. Their writes count how often each
 // event was applied, and some cause the fault that their payload names.
 import { setTimeout as wait } from "node:timers/promises";
-import { defineEvent, GiveUp, mergeable, RetryAfter } from "todoke";
+import { defineEvent, GiveUp, mergeable, RetryAfter, timer } from "todoke";
 import * as z from "zod";
 import { die, isDue, noteFault } from "./faults.ts";
 import { FIXED } from "./note.ts";
-import { CONSUMER, filteredTypes, keys, Payload, RETRY_AFTER_SECONDS, types } from "./payload.ts";
+import {
+  CONSUMER,
+  filteredTypes,
+  formatDueId,
+  keys,
+  Payload,
+  RETRY_AFTER_SECONDS,
+  TIMER_SECONDS,
+  type TimerName,
+  types,
+} from "./payload.ts";
 import {
   asAnotherProgram,
   buildCountingWrites,
@@ -102,7 +112,7 @@ const wide = defineEvent({
   notify,
 });
 
-/** The options for the events of a numbered series: orders, labels, loops and sales. */
+/** The options for the events that have a judge of their own: the numbered series, and timers. */
 const inSeries = {
   schema: Payload,
   eventId,
@@ -133,6 +143,29 @@ const sale = defineEvent({
   ],
 });
 
+const due = defineEvent({ ...inSeries, type: types.due });
+
+/** The due time also goes into a business row, so that the judge need not trust Todoke's copy. */
+function buildTimerWrites({ id: settingId, text, big }: Payload, name: TimerName, now: string) {
+  const id = formatDueId(settingId, name);
+  const dueAt = Date.parse(now) + TIMER_SECONDS[name] * 1_000;
+  return [
+    timer(new Date(dueAt), due, { id, text, big }),
+    { Put: { TableName, Item: { pk: keys.dueTime(id), n: dueAt } } },
+  ];
+}
+
+const setsTimers = defineEvent({
+  ...inSeries,
+  type: types.setsTimers,
+  write: (payload, { recordedAt }) => [
+    ...buildCountingWrites(CONSUMER, payload),
+    ...buildTimerWrites(payload, "near", recordedAt),
+    ...buildTimerWrites(payload, "distant", recordedAt),
+    ...(payload.fault === "condition-fails" ? [failingWrite] : []),
+  ],
+});
+
 export const events = [
   ...[types.plain, types.webhook, ...filteredTypes].map(defineCountedEvent),
   faulty,
@@ -142,4 +175,6 @@ export const events = [
   label,
   loop,
   sale,
+  setsTimers,
+  due,
 ];

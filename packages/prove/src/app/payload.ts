@@ -23,6 +23,9 @@ export const types = {
   loop: "proof.looped",
   /** Adds its number to one row, with `mergeable`. */
   sale: "proof.sold",
+  /** Sets one timer for each entry of `TIMER_SECONDS`. */
+  setsTimers: "proof.scheduled",
+  due: "proof.due",
 } as const;
 
 /** The `types` of the subscriber with a filter. */
@@ -57,6 +60,14 @@ export type Fault = z.infer<typeof Fault>;
 /** Longer than the first quick retries, and shorter than the visibility timeout. */
 export const RETRY_AFTER_SECONDS = 20;
 
+/**
+ * How long after its event each timer is due. The run ends long before `distant`, so a sweeper that
+ * ignores due times shows, whenever it runs.
+ */
+export const TIMER_SECONDS = { near: 30, distant: 86_400 } as const;
+export type TimerName = keyof typeof TIMER_SECONDS;
+export const formatDueId = (settingId: string, name: TimerName): string => `${settingId}-${name}`;
+
 /** A run of events of one type, numbered from 1, such as `sale-1`, `sale-2` and so on. */
 export type Series = "order" | "label" | "loop" | "sale";
 export const formatSeriesId = (series: Series, number: number): string => `${series}-${number}`;
@@ -89,4 +100,6 @@ export const keys = {
   sales: "sales",
   changing: (id: string): string => `changing/${id}`,
   wide: "wide",
+  /** Its `n` is the time for which the app has set this due event's timer, in epoch milliseconds. */
+  dueTime: (id: string): string => `due/${id}`,
 };
