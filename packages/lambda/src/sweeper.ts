@@ -4,7 +4,7 @@ import { runChecks } from "@todoke/operations/health/checks";
 import { createSweeper } from "@todoke/sweeper/run";
 import type { Handler } from "aws-lambda";
 import { operations } from "./operations.ts";
-import { reachAsOperator } from "./reach-component.ts";
+import { reachAsSweeper } from "./reach-sweeper.ts";
 import { sweeperOptions } from "./sweeper-wiring.ts";
 
 // Once for each process, because tasks keep state between runs.
@@ -18,7 +18,7 @@ export const handler: Handler<unknown> = async (event, context) =>
 async function answerProbe() {
   const settings = { sweepIntervalSeconds: limits.sweepIntervalSeconds };
   const [reach, checks] = await Promise.all([
-    reachAsOperator(),
+    reachAsSweeper(),
     runChecks({ ...operations, settings }),
   ]);
   return { reach, checks };

@@ -203,6 +203,22 @@ test.each([
   await finds(line);
 });
 
+test("the sweeper's role lacks the permission to delete timers", async () => {
+  const role = find(deployment.resources, "iam/role:Role", "InvoicesSweeperHandlerRole");
+  const [inline] = role.inputs.inlinePolicies;
+  const { policy } = inline;
+  inline.policy = policy.replace('"dynamodb:BatchWriteItem",', "");
+  onTestFinished(() => {
+    inline.policy = policy;
+  });
+  await finds(
+    /^failure Invoices function sweeper: It cannot use dynamodb:BatchWriteItem on the table .* the same timers again in every run/,
+  );
+  expect(deployed.iam.takeRefused()).toEqual([
+    expect.stringMatching(/^InvoicesSweeperHandler: dynamodb:BatchWriteItem on /),
+  ]);
+});
+
 test("the advice for a long timeout causes no other failure", async () => {
   change("InvoicesConsumerFunction", { timeout: 300 });
   const { remedy = "" } = (await checkInvoices()).checks.find(({ id }) => id === "mapping") ?? {};

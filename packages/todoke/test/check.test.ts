@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   DeleteTableCommand,
+  PutItemCommand,
   ScanCommand,
   UpdateItemCommand,
   UpdateTableCommand,
@@ -21,8 +22,10 @@ import {
   GetQueueAttributesCommand,
   SetQueueAttributesCommand,
 } from "@aws-sdk/client-sqs";
+import { marshall } from "@aws-sdk/util-dynamodb";
+import { toTimerItem } from "@todoke/core/inbox/timer";
 import { toOpsTable } from "@todoke/core/ops/table";
-import { saveNeedsRecord } from "@todoke/core/telemetry/probe";
+import { PROBE_EVENT_ID, saveNeedsRecord } from "@todoke/core/telemetry/probe";
 import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
 import {
@@ -151,7 +154,7 @@ test("a new system passes, with one line for each check", async () => {
   expect(status).toBe(0);
 });
 
-test("it changes no row, sends no message, runs no handler and leaves a due event pending", async () => {
+test("it changes no row, sends no message, runs no handler and leaves a due event and due timers waiting", async () => {
   const { system } = whole;
   const { dynamodb, sqs } = system.clients;
   const outage = system.faults.add({ service: "sns", fault: { kind: "unavailable" } });
@@ -176,6 +179,15 @@ test("it changes no row, sends no message, runs no handler and leaves a due even
   });
   // The first probe stores that the consumer's wrapper needs a record.
   await saveNeedsRecord(toOpsTable(dynamodb, "Ops"), true);
+  // An app may give its events any id, also that of the probe.
+  for (const eventId of ["reminder", PROBE_EVENT_ID]) {
+    const timer = { eventId, eventType: "due", dueAt: "2020-01-01T00:00:00.000Z", body: "{}" };
+    const item = toTimerItem(
+      { ...timer, group: "g" },
+      { event_id: PROBE_EVENT_ID, event_type: "set" },
+    );
+    await dynamodb.send(new PutItemCommand({ TableName: "ProcessedEvents", Item: marshall(item) }));
+  }
   const before = await everything();
   const warnings: string[] = [];
   system.onWarning(({ warning }) => warnings.push(warning));
@@ -191,8 +203,9 @@ test("it changes no row, sends no message, runs no handler and leaves a due even
     }),
   );
   expect((await run()).result).toBe("ok");
+  // The sweeper's BatchWriteItem deletes a key that no item can have.
   expect([...accepted].filter((name) => !/^(Get|BatchGet|Describe|List|Query)/.test(name))).toEqual(
-    [],
+    ["BatchWriteItem"],
   );
   expect(await everything()).toEqual(before);
   expect(warnings).toEqual([]);
@@ -243,6 +256,39 @@ describe("functions", () => {
     async (caller, service, call, name, result) => {
       answerTo(caller, call, denial(service), name);
       await finds(new RegExp(`^${result} function ${caller}.*: It cannot use the \\w+ ${name}\\.`));
+    },
+  );
+
+  test.each([
+    [
+      "dynamodb",
+      "BatchWriteItem",
+      "ProcessedEvents",
+      /dynamodb:BatchWriteItem on the table ProcessedEvents\. .* the same timers again in every run, and may never send later ones\.$/,
+    ],
+    [
+      "dynamodb",
+      "BatchGetItem",
+      "ProcessedEvents",
+      /dynamodb:BatchGetItem on the table ProcessedEvents\. .* sends no timer/,
+    ],
+    [
+      "dynamodb",
+      "Query",
+      "timer-0",
+      /dynamodb:Query on the index pending of the table ProcessedEvents\. .* sends no timer/,
+    ],
+    [
+      "sqs",
+      "SendMessageBatch",
+      "todoke-events",
+      /sqs:SendMessage on the queue todoke-events\. .* sends no timer/,
+    ],
+  ] as const)(
+    "the sweeper cannot send timers without %s %s",
+    async (service, call, about, text) => {
+      answerTo("sweeper", call, denial(service), about);
+      await finds(new RegExp(`^failure function sweeper: It cannot use ${text.source}`));
     },
   );
 
@@ -369,7 +415,8 @@ describe("tables", () => {
     await finds(
       /^failure function consumer: It cannot use the table ProcessedEvents/,
       /^failure table inbox: The table ProcessedEvents does not exist/,
-      /^failure function sweeper: It cannot use the table ProcessedEvents/,
+      // Only once, although four of its calls fail.
+      /^failure function sweeper: It cannot use the table ProcessedEvents(?!.*It cannot use)/,
       /^unknown pending_ttl/,
     );
   });

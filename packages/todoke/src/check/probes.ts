@@ -114,16 +114,18 @@ async function interpretProbeResult(
     const message = `${NOT_CHECKED} The answer is not Todoke's. A wrapper that drops the result loses failed messages.`;
     return toResult(warning(message, WRAPPER_REMEDY));
   }
+  // The sweeper tries its inbox with several calls.
+  const resources = new Set(reach.map(({ resource }) => resource));
   const findings = [
     ...reach.map(describeReach),
     postgres?.error !== undefined &&
       failure(`It cannot use Postgres. ${toSentence(postgres.error)}`, "Check the database."),
-    ok(`It starts, and reaches its ${reach.length} resources.`),
+    ok(`It starts, and reaches its ${resources.size} resources.`),
   ];
   return { findings, answer };
 }
 
-function describeReach({ resource, error, isOptional }: Reach): Finding | undefined {
+function describeReach({ resource, error, isOptional, need }: Reach): Finding | undefined {
   if (error === undefined) return undefined;
   const chooseRemedy = (): string => {
     if (/AccessDenied|Authorization|KMS/.test(error)) return "Allow the call in its role.";
@@ -133,8 +135,8 @@ function describeReach({ resource, error, isOptional }: Reach): Finding | undefi
       return "AWS has refused the call for now. Run the command again.";
     return "Check its network. In a VPC it needs a NAT or an endpoint for each service.";
   };
-  return (isOptional ? warning : failure)(
-    `It cannot use ${resource}. ${toSentence(error)}`,
-    chooseRemedy(),
-  );
+  const message = need
+    ? `It cannot use ${need.action} on ${resource}. ${toSentence(error)} ${need.effect}`
+    : `It cannot use ${resource}. ${toSentence(error)}`;
+  return (isOptional ? warning : failure)(message, chooseRemedy());
 }
