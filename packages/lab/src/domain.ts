@@ -91,7 +91,9 @@ export const thingCreated = defineEvent({
   ],
 });
 
-export const toDueEventId = (settingEventId: string): string => `due-${settingEventId}`;
+/** The events `e1` and `e1+again` set timers with the same id. */
+export const toDueEventId = (settingEventId: string): string =>
+  `due-${settingEventId.split("+")[0]}`;
 
 /** @param dueAt epoch milliseconds */
 const buildTimer = (dueAt: number, settingEventId: string) =>

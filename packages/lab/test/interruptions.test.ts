@@ -23,7 +23,7 @@ const SAMPLE: { [Kind in ScenarioKind]: [ScenarioName<Kind>, ...ScenarioName<Kin
   ],
   transactions: ["committed", "rolled back", "second attempt", "transactions on FIFO"],
   producers: ["several events"],
-  timers: ["timer", "timer with Postgres"],
+  timers: ["timer", "timer with Postgres", "two times for one id", "one time twice for one id"],
 };
 const interrupted = Object.values(SAMPLE).flat();
 

@@ -21,6 +21,8 @@ export const errorCases = [
   "rerun_expired",
   // Postgres has a receipt with other content, and the inbox does not know the id.
   "only_in_postgres",
+  // A timer for another time has used the id of this timer's event.
+  "other_timer",
   // The row that proves the producer's commit may have been deleted.
   "commit_too_old",
 ] as const;

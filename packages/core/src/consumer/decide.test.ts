@@ -353,7 +353,7 @@ describe("a resend", () => {
     const flat = (type: string, n = 1) => eventOf({ aliases: ["old"] }, { type, n });
     expect(flat("t").mismatch(flat("old"))).toBeUndefined();
     expect(flat("old").mismatch(flat("t"))).toBeUndefined();
-    expect(flat("t", 2).mismatch(flat("old"))).toContain("its payload");
+    expect(flat("t", 2).mismatch(flat("old"))?.detail).toContain("its payload");
   });
 
   test.each(["traceparent", "tracestate", "_datadog"])("with another %s is a duplicate", (name) => {
@@ -372,7 +372,7 @@ describe("a resend", () => {
       identity: (payload, { attributes }) => ({ ...Object(payload), site: attributes.site }),
     };
     const first = eventOf(app, event);
-    expect(eventOf(app, event, { site: "north" }).mismatch(first)).toContain("identity()");
+    expect(eventOf(app, event, { site: "north" }).mismatch(first)?.detail).toContain("identity()");
     expect(eventOf(app, event, { attempt: "2" }).mismatch(first)).toBeUndefined();
   });
 });

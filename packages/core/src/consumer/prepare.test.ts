@@ -15,6 +15,40 @@ const differs = (app: App, first: object, second: object, changed = app) =>
   eventOf(changed, around(second)).mismatch(eventOf(app, around(first))) !== undefined;
 const action = reading(({ body }) => body.action);
 
+describe("a timer's event", () => {
+  const fromTimer = (app: App, body: object, due_at = "2030-04-02T00:00:00.000Z") => {
+    const todoke_caused_by = JSON.stringify({ event_id: "H-1", event_type: "placed", due_at });
+    return eventOf(app, body, { todoke_caused_by });
+  };
+  const [body, reordered] = [around({}), { data: { n: 1 }, type: "t" }];
+  const manyFields = reading((message) => [..."abcdefghij"].map((name) => message.body[name]));
+
+  test("has its time in the digest, in this stored form", () => {
+    expect(fromTimer({}, body).digest).toMatch(/^\S{11} \S{11} timer@1901318400000:$/);
+    expect(fromTimer({}, body, "soon").digest).toMatch(/^\S{11} \S{11}$/);
+  });
+
+  test.each([{}, action, manyFields])("is compared by its time, and then as usual", (app) => {
+    const first = fromTimer(app, body);
+    expect(fromTimer(app, reordered).mismatch(first)).toBeUndefined();
+    expect(eventOf(app, reordered).mismatch(first)).toBeUndefined();
+    expect(fromTimer(app, around({ data: { n: 2 } })).mismatch(first)?.detail).toContain("payload");
+    const later = fromTimer(app, body, "2030-04-02T00:00:00.001Z");
+    expect(later.mismatch(first)?.facts).toEqual({ case: "other_timer" });
+  });
+
+  test.each([{}, action])("is a copy after a rollback, where its marker is unknown", (app) => {
+    const first = fromTimer(app, body);
+    const stored = { ...first, digest: first.digest?.replace("timer@", "other@") };
+    for (const copy of [body, reordered])
+      expect(eventOf(app, copy).mismatch(stored)).toBeUndefined();
+    // Before load(), the stored fields are looked up in the message.
+    const loading = { ...app, load: async () => 1 };
+    const content = receive(loading, reordered)[0]?.content;
+    expect(content?.kind === "unloaded" && content.event.mismatch(stored)).toBeUndefined();
+  });
+});
+
 describe("a second event with the same id", () => {
   const nested = reading(({ body }) => Object(body.meta).action);
   const whole = reading(({ body }) => ({ ...body }));
@@ -64,7 +98,9 @@ describe("a second event with the same id", () => {
 
   test("is a mismatch if an attribute gives the same body another type", () => {
     const second = eventOf({ type: "removed" }, {}, { event_type: "removed" });
-    expect(second.mismatch(eventOf({}, {}, { event_type: "t" }))).toContain('has the type "t"');
+    expect(second.mismatch(eventOf({}, {}, { event_type: "t" }))?.detail).toContain(
+      'has the type "t"',
+    );
   });
 
   test("is never a duplicate if the definition would publish something else", async () => {
@@ -144,7 +180,7 @@ describe("after a definition has changed", () => {
     expect(differs({}, { at: 1 }, { at: 2 }, changed)).toBe(false);
     const released = { eventType: "t", fingerprint: sha256Hex('{"n":1}') };
     expect(eventOf(changed, around({ action: 1 })).mismatch(released)).toBeUndefined();
-    expect(eventOf(changed, around({ data: {} })).mismatch(released)).toContain("identity");
+    expect(eventOf(changed, around({ data: {} })).mismatch(released)?.detail).toContain("identity");
   });
 });
 
@@ -320,7 +356,9 @@ test("a copy is a duplicate although its decimals were recorded as strings", () 
   };
   for (const copy of [text, `[${text}]`])
     expect(eventOf({}, copy).mismatch(stored)).toBeUndefined();
-  expect(eventOf({}, text.replace(",", ", ")).mismatch(stored)).toContain("differs in its payload");
+  expect(eventOf({}, text.replace(",", ", ")).mismatch(stored)?.detail).toContain(
+    "differs in its payload",
+  );
 });
 
 // Which step overflows the stack depends on the version of Node.

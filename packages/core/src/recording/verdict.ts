@@ -161,8 +161,8 @@ export const copyVerdict = (event: IdentifiedEvent, recorded: StoredContent): Fi
   findMismatch(event, recorded) ?? { kind: "already-applied" };
 
 function findMismatch(event: IdentifiedEvent, stored: StoredContent): FinalVerdict | undefined {
-  const detail = event.mismatch(stored);
-  return detail === undefined ? undefined : { kind: "refused", reason: "payload_mismatch", detail };
+  const mismatch = event.mismatch(stored);
+  return mismatch && { kind: "refused", reason: "payload_mismatch", ...mismatch };
 }
 
 function classifyFailedConditions(

@@ -30,6 +30,14 @@ describe.each([
     (reason) => expect(onCard({ reason, sender: "billing" })).toContain("`billing`"),
   );
 
+  test("does not blame a producer for a second timer, on a card or on its page", () => {
+    const group = { reason: "payload_mismatch", error_case: "other_timer" } as const;
+    for (const advice of [onCard(group), buildReasonAdvice(group, format)]) {
+      expect(advice).toContain(format.t().deadLetters.correct);
+      expect(advice).not.toMatch(/producer|送信元|different data|異なる内容|identity/);
+    }
+  });
+
   test("does not blame the database for a commit that is too old", () => {
     const reason = "commit_unknown";
     expect(onCard({ reason })).toContain("`database`");

@@ -28,10 +28,10 @@ export const lacksNotification = ({ error_case }: Pick<Advised, "error_case">): 
 
 /** @returns undefined for a reason that this version does not know */
 export function findReasonTexts({ reason, error_case }: Advised, { t }: Format) {
-  const { reasons, undeliveredReasons } = t().deadLetters;
+  const { reasons, undeliveredReasons, cases } = t().deadLetters;
   const allReasons: ReasonWords<string> = { ...reasons, ...undeliveredReasons };
-  const cases: ReasonWords<string> = t().missed.cases;
-  return cases[error_case ?? ""] ?? allReasons[reason];
+  const allCases: ReasonWords<string> = { ...cases, ...t().missed.cases };
+  return allCases[error_case ?? ""] ?? allReasons[reason];
 }
 
 /**
@@ -77,8 +77,12 @@ export function buildReasonAdvice(
   const texts = findReasonTexts(group, format);
   if (texts === undefined) return "";
   const byFacts = chooseActionByFacts(group, format);
+  // A case with its own texts replaces all advice of its reason.
+  const likely = Object.hasOwn(words.cases, error_case ?? "")
+    ? undefined
+    : words.likely[group.reason];
   const steps = isBrief
-    ? (byFacts ?? words.likely[group.reason] ?? texts.action)
+    ? (byFacts ?? likely ?? texts.action)
     : [byFacts, texts.action].filter(Boolean).join(words.otherwise);
   const action = steps + describeEarlierAttemptOfAny(group, format);
   return isBrief ? action : `${texts.means} ${action}`;

@@ -50,7 +50,11 @@ export const buildParcelReturned = (id: string): Payload => ({ type: "parcel.ret
 export const TIMER_SECONDS = 120;
 const dueAt = START + TIMER_SECONDS * 1_000;
 
-export const buildHoldPlaced = (id: string): Payload => ({ type: "hold.placed", id, dueAt });
+export const buildHoldPlaced = (id: string, secondsEarlier = 0): Payload => ({
+  type: "hold.placed",
+  id,
+  dueAt: dueAt - secondsEarlier * 1_000,
+});
 export const buildPaymentWithTimer = (id: string, account = "shared"): Payload => ({
   type: "payment.received",
   id,

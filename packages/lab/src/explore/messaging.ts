@@ -8,12 +8,13 @@ import {
   type SendMessageBatchRequestEntry,
 } from "@aws-sdk/client-sqs";
 import { readLabel, toQueueAttributes } from "@todoke/core/messages/attributes";
+import { CAUSED_BY_ATTRIBUTE, readCausedBy } from "@todoke/core/messages/caused-by";
 import { checkRedriveOrder } from "./judge/dead-letters.ts";
 import type { Judge } from "./judge/judge.ts";
 import { checkDeletion } from "./judge/messages.ts";
 import { checkNotification } from "./judge/notifications.ts";
 import { checkSentLabel } from "./judge/subscriber.ts";
-import { checkSentTimer } from "./judge/timers.ts";
+import { checkSentTimer, listExpectedTimers } from "./judge/timers.ts";
 import { buildThingCreated, toSentEvent } from "./messages.ts";
 import { type Queue, type SentEvent, toReceived } from "./queue.ts";
 import type { Process, Response, SnsRefusal } from "./state.ts";
@@ -138,7 +139,12 @@ function sendDueEvent(
 ): string {
   const { MessageBody: body = "", MessageAttributes: attributes = {} } = entry;
   const { MessageGroupId: group, MessageDeduplicationId: deduplicationId } = entry;
-  const event = toSentEvent(buildThingCreated(JSON.parse(body).data.id));
+  const settingId = readCausedBy(attributes[CAUSED_BY_ATTRIBUTE]?.StringValue)?.event_id;
+  const timer = listExpectedTimers(judge).find((expected) => expected.settingId === settingId);
+  const event = {
+    ...toSentEvent(buildThingCreated(JSON.parse(body).data.id)),
+    dueAt: timer?.dueAt,
+  };
   checkSentTimer(judge, event, by);
   const message = { body, attributes, group, deduplicationId, events: [event] };
   return target.send(message, judge.state.now).id;

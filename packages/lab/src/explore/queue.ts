@@ -9,6 +9,8 @@ export interface SentEvent {
   readonly kind: "valid" | "invalid" | "crashing" | "unwanted";
   /** A text that its dead letter must contain. */
   readonly explanation?: string;
+  /** Set if a timer has sent it: the time that the setting event has asked for, in epoch milliseconds. */
+  readonly dueAt?: number | undefined;
 }
 
 export interface Message {

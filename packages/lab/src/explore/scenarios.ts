@@ -711,6 +711,14 @@ const timers = {
       deliver(),
     ],
   },
+  "two times for one id": {
+    messages: toMessages(buildHoldPlaced("e1"), buildHoldPlaced("e1+again", 10)),
+    turns: [deliver(), timersBecomeDue, sendTimers(), deliver()],
+  },
+  "one time twice for one id": {
+    messages: toMessages(buildHoldPlaced("e1"), buildHoldPlaced("e1+again")),
+    turns: [deliver(), timersBecomeDue, sendTimers(), deliver()],
+  },
   "timer with Postgres": {
     messages: [
       toMessage(buildPaymentWithTimer("e1")),

@@ -27,6 +27,8 @@ export interface Message {
   readonly sentIn?: "commit" | "rollback" | "other table" | undefined;
   /** Its place in its chain. */
   readonly depth?: number | undefined;
+  /** Set if a timer has sent it. */
+  readonly dueDay?: number | undefined;
 }
 
 export interface Run {
@@ -35,7 +37,7 @@ export interface Run {
   readonly faults: readonly Faults[];
 }
 
-export type Observed = Omit<State, "receipts">;
+export type Observed = Omit<State, "receipts" | "dueDays">;
 
 // A refused event can be loaded five times. Its dead letter takes six calls.
 const LOADS_PER_EVENT = 5;
@@ -176,12 +178,14 @@ async function deliver(
       },
     }),
   );
-  const records = batch.map(({ events, id, receives, group, stamp, depth }) => {
+  const records = batch.map(({ events, id, receives, group, stamp, depth, dueDay }) => {
     const bodies = events.map(({ type, ...data }) => ({ type, data }));
     // Each copy and each delivery has another trace and another cause. Neither may change a result.
+    const cause = { event_id: randomUUID(), event_type: "cause" };
+    const due_at = dueDay && new Date(DAY_ZERO + dueDay * DAY_MILLISECONDS);
     const attributes = {
       traceparent: `00-${randomUUID().replaceAll("-", "")}-b7ad6b7169203331-01`,
-      todoke_caused_by: JSON.stringify({ event_id: randomUUID(), event_type: "cause", depth }),
+      todoke_caused_by: JSON.stringify({ ...cause, depth, due_at }),
     };
     const options = {
       messageId: id,

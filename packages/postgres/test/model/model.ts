@@ -7,6 +7,8 @@ export interface Event {
   readonly coins: number;
   /** Of its message. */
   readonly depth?: number | undefined;
+  /** Of its message, if a timer has sent it. */
+  readonly dueDay?: number | undefined;
 }
 
 export interface State {
@@ -14,6 +16,8 @@ export interface State {
   readonly rows: Readonly<Record<string, number>>;
   /** The content of each id that has a receipt. */
   readonly receipts: Readonly<Record<string, string>>;
+  /** For each id that a timer has used: the day of that timer. */
+  readonly dueDays: Readonly<Record<string, number>>;
   /** `ID RESULT`, in the order of publishing. */
   readonly notifications: readonly string[];
   /** `ID REASON`. */
@@ -25,6 +29,7 @@ export interface State {
 export const EMPTY: State = {
   rows: {},
   receipts: {},
+  dueDays: {},
   notifications: [],
   deadLetters: [],
   timers: [],
@@ -126,10 +131,12 @@ const allRules = {
 const at = (rows: State["rows"], key: string): number => rows[key] ?? 0;
 
 /** Takes one event. One that would wait becomes a dead letter, as at its last try. */
-export function take(state: State, { type, id, purse, coins, depth = 2 }: Event): State {
+export function take(state: State, { type, id, purse, coins, depth = 2, dueDay }: Event): State {
   const content = `${type} ${purse} ${coins}`;
   const receipt = state.receipts[id];
-  if (receipt === content) return state;
+  const firstDay = state.dueDays[id];
+  const isOtherTimer = firstDay !== undefined && dueDay !== undefined && firstDay !== dueDay;
+  if (receipt === content && !isOtherTimer) return state;
   if (depth > 16) return { ...state, deadLetters: [...state.deadLetters, `${id} chain_too_long`] };
   const failsInWrite =
     type === "invalid" || type === "wrongTimer" || (type === "forgetful" && coins > 2);
@@ -144,6 +151,7 @@ export function take(state: State, { type, id, purse, coins, depth = 2 }: Event)
   return {
     rows: { ...state.rows, ...decision.write },
     receipts: { ...state.receipts, [id]: content },
+    dueDays: dueDay === undefined ? state.dueDays : { ...state.dueDays, [id]: dueDay },
     notifications: [...state.notifications, ...published],
     deadLetters: state.deadLetters,
     timers: [...state.timers, ...timers],

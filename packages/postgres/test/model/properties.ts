@@ -156,8 +156,10 @@ function withoutUnknownCommits({ messages }: Run, observed: Observed): Observed 
 
 /** The events of a rollback must have no effect at all. */
 const eventsOf = ({ messages }: Run) =>
-  messages.flatMap(({ events, sentIn, depth }) =>
-    sentIn === undefined || sentIn === "commit" ? events.map((one) => ({ ...one, depth })) : [],
+  messages.flatMap(({ events, sentIn, depth, dueDay }) =>
+    sentIn === undefined || sentIn === "commit"
+      ? events.map((one) => ({ ...one, depth, dueDay }))
+      : [],
   );
 
 const inOrder = ({ rows, notifications, deadLetters, timers }: Observed): Observed => ({
@@ -176,7 +178,7 @@ function hasOrder(groups: readonly (readonly Event[])[], isWanted: (state: State
   function search(state: State, left: typeof groups): boolean {
     const key = JSON.stringify([
       left.map(({ length }) => length),
-      [state.rows, state.receipts].map((one) => Object.entries(one).sort()),
+      [state.rows, state.receipts, state.dueDays].map((one) => Object.entries(one).sort()),
       [state.notifications, state.deadLetters, state.timers].map((one) => one.toSorted()),
     ]);
     if (seen.has(key)) return false;
@@ -243,6 +245,17 @@ export function twoGroups(mixes: Mixes, faults: fc.Arbitrary<Run["faults"]>): Pr
     },
   };
 }
+
+/** The same property, where timers for two days have sent most of the messages. */
+export const fromTimers = ({ runs, check }: Property): Property => ({
+  runs: fc
+    .tuple(runs, fc.array(fc.constantFrom(undefined, 1, 1, 2, 2), { minLength: 10, maxLength: 10 }))
+    .map(([run, days]) => ({
+      ...run,
+      messages: run.messages.map((message, index) => ({ ...message, dueDay: days[index] })),
+    })),
+  check,
+});
 
 export async function assertProperty(
   { runs, check }: Property,

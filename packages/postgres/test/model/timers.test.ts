@@ -8,9 +8,13 @@ import type { Transaction } from "./faults.ts";
 import type { Event } from "./model.ts";
 import {
   assertProperty,
+  CONDITIONS,
   crashesAtTransactions,
+  fromTimers,
+  LOAD,
   type Mixes,
   oneGroup,
+  POSTGRES,
   standardWithFaults,
   standardWithoutFaults,
   TIMED_POSTGRES,
@@ -124,3 +128,24 @@ test("events with rows in Postgres reach each case of timers, and store the mode
     "load with Postgres",
     "crash between the databases",
   ]));
+
+test.each([
+  ["DynamoDB", CONDITIONS],
+  ["DynamoDB, after load()", LOAD],
+  ["Postgres", POSTGRES],
+])("a timer for another day is refused, and all other copies are skipped: %s", async (_, types) => {
+  let refusedCount = 0;
+  async function deliver(run: Run): Promise<Observed> {
+    const observed = await deliverAll(world, pool, run);
+    const rows = await world.aws.rows.all("TodokeDeadLetters");
+    refusedCount += rows.filter((row) => Object(row.error_facts).case === "other_timer").length;
+    return observed;
+  }
+  const properties = [
+    oneGroup([types], crashesAtTransactions),
+    standardWithoutFaults([types]),
+    standardWithFaults([types], crashesAtTransactions),
+  ];
+  for (const property of properties) await assertProperty(fromTimers(property), deliver, 8);
+  expect(refusedCount).toBeGreaterThan(0);
+});

@@ -183,6 +183,17 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   },
 };
 
+/** By `error_case`, in place of the reason's texts, which would be wrong for it. */
+const cases: ReasonWords<"other_timer"> = {
+  other_timer: {
+    title: "Same id, another timer",
+    means:
+      "A timer for another time has already used this event id. An id runs only once, so this timer's event was not recorded.",
+    action:
+      "A plain redrive is refused again. Add the time to the due event's payload as a new, optional field, and to its `eventId` if it is present. Deploy, then use Correct and redrive to add that field to this body. If this event must not run again, discard it.",
+  },
+};
+
 /** For cards and alerts, in place of an action that lists several causes. */
 const likely: Readonly<Record<string, string>> = {
   not_json: "Ask the producer to send it again as JSON, or correct the body.",
@@ -246,6 +257,7 @@ export const words = {
   deadLetters: {
     reasons,
     undeliveredReasons,
+    cases,
     likely,
     byCase,
     bySender,

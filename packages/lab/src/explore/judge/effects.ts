@@ -71,7 +71,10 @@ function checkRecording(
   // If the event has no notification, only its message tells which version of the event was
   // recorded.
   const event = body
-    ? judge.versionsOf(key).find(({ payload }) => matchesPayload(body.S ?? "", payload))
+    ? // Two timers can have equal payloads, so the row's own message comes first.
+      [...(message?.events ?? []), ...judge.versionsOf(key)].find(
+        ({ eventId, payload }) => eventId === key && matchesPayload(body.S ?? "", payload),
+      )
     : message?.events.find(({ eventId }) => eventId === key);
   if (event?.kind !== "valid") {
     judge.violate(

@@ -159,7 +159,7 @@ export class Judge {
   /** The event needs no further delivery: it is recorded, superseded or unwanted. */
   isProcessed(event: SentEvent): boolean {
     const recorded = this.recordings.get(event.eventId)?.event;
-    const isRecorded = recorded !== undefined && recorded.payload.note === event.payload.note;
+    const isRecorded = recorded !== undefined && isCopy(recorded, event);
     return isRecorded || event.kind === "unwanted" || this.isSuperseded(event);
   }
 
@@ -169,24 +169,35 @@ export class Judge {
     return Number(this.state.store.rows("Things").get(payload.thing)?.named_at?.N) >= payload.at;
   }
 
-  /** A row was written for this event of this message, whatever its status is now. */
+  /**
+   * A row was written for this event of this message, whatever its status is now. The copies of a
+   * timer share one row.
+   */
   hasDeadLetter({ originId }: Message, event: SentEvent): boolean {
+    const isSameTimer = ({ eventId, dueAt }: SentEvent) =>
+      dueAt !== undefined && dueAt === event.dueAt && eventId === event.eventId;
+    if (this.deadLetters.values().some(({ events }) => events.some(isSameTimer))) return true;
     return this.deadLetters
       .values()
       .some((deadLetter) => deadLetter.originId === originId && deadLetter.events.includes(event));
   }
 
-  /** The event can never succeed, or its id was also sent with different content. */
+  /** The event can never succeed, or its id was also sent with different content or by another timer. */
   mayBeRefused(event: SentEvent): boolean {
-    const { eventId, payload, kind } = event;
+    const { eventId, kind } = event;
     if (kind === "invalid" || kind === "crashing" || this.stateOf(event) === "rolled back")
       return true;
     if (this.isInOtherTable(event)) return true;
     return this.versionsOf(eventId).some(
-      (other) => other.payload.note !== payload.note && this.stateOf(other) === "committed",
+      (other) => !isCopy(other, event) && this.stateOf(other) === "committed",
     );
   }
 }
+
+/** For two events with one id. Timers for different times are no copies, even with equal payloads. */
+const isCopy = (one: SentEvent, other: SentEvent): boolean =>
+  one.payload.note === other.payload.note &&
+  (one.dueAt === undefined || other.dueAt === undefined || one.dueAt === other.dueAt);
 
 export const runsOverlap = (process: Process, other: Process): boolean =>
   process !== other && process.startedAt < other.endedAt && other.startedAt < process.endedAt;
