@@ -18,7 +18,9 @@ const warn = createWarningLogger("send");
  * It does not run `load`, `write` or `notify`, or the consumer's `split`, `ignore` and `overrideType`.
  *
  * @param definition a result of `defineEvent`, or only its `type`, `schema` and `eventId`
- * @param payloads an array is several payloads. Put a payload that is an array into another array.
+ * @param payloads the schema's input, and not its output, which `write` and `load` get: the consumer
+ * runs the schema on what you pass. An array is several payloads. Put a payload that is an array into
+ * another array.
  * @throws SendRefused if a payload or an option is invalid, or no component is linked. Nothing was sent.
  * @throws SendFailed if SQS did not accept some events. Sending all of them again is safe.
  * @example

@@ -82,20 +82,27 @@ test.each([
 
 test("an id that is marked as applied has no time, so each timer is skipped", async () => {
   const { dynamodb, tables } = world.owner;
-  await transact(dynamodb, markApplied(tables, "expired/H", "2001-01-01T00:00:00.000Z"), () => 45_000);
+  await transact(
+    dynamodb,
+    markApplied(tables, "expired/H", "2001-01-01T00:00:00.000Z"),
+    () => 45_000,
+  );
   await placeAndRun("first", 1);
   await placeAndRun("second", 2);
   expect([await world.list(), world.acknowledged.all]).toEqual([[], []]);
 });
 
-test.each(["first", "second"])("if the %s timer is stored without its time, none is refused", async (old) => {
-  for (const [index, id] of ["first", "second"].entries()) {
-    await place(id, index + 1);
-    const item = await world.rows.inbox(timerKey("expired/H", id));
-    const caused_by = JSON.stringify({ event_id: id, event_type: "placed", depth: 1 });
-    if (id === old) await world.rows.put("ProcessedEvents", { ...item, caused_by });
-    await runTimers();
-  }
-  expect(await world.list()).toEqual([]);
-  expect(world.acknowledged.all).toHaveLength(1);
-});
+test.each(["first", "second"])(
+  "if the %s timer is stored without its time, none is refused",
+  async (old) => {
+    for (const [index, id] of ["first", "second"].entries()) {
+      await place(id, index + 1);
+      const item = await world.rows.inbox(timerKey("expired/H", id));
+      const caused_by = JSON.stringify({ event_id: id, event_type: "placed", depth: 1 });
+      if (id === old) await world.rows.put("ProcessedEvents", { ...item, caused_by });
+      await runTimers();
+    }
+    expect(await world.list()).toEqual([]);
+    expect(world.acknowledged.all).toHaveLength(1);
+  },
+);
