@@ -160,6 +160,9 @@ export const limits = {
   /** A call to AWS is aborted after this, so a hanging connection cannot use up the invocation. */
   callTimeoutMilliseconds: 10_000,
 
+  /** A payload, a notification or a result may be nested this deep. A deeper one works if the stack has room. */
+  jsonLevelCount: 1_000,
+
   /** The size of a timer's message. The sweeper holds 400 of them at a time. */
   timerBytes: 32 * 1_024,
 

@@ -3,11 +3,14 @@
 import { DefinitionFault } from "../base/errors.ts";
 import { type Json, stringifyJson } from "../base/json.ts";
 import { asObject } from "../base/object.ts";
+import { explainOverflow } from "../values/nesting.ts";
 import { classifyValue, describeOpaqueValue, hasPrivateFields } from "../values/plain-data.ts";
 
 /** @throws DefinitionFault if the identity, or a part of it, cannot be compared */
 export function assertIsComparable(identity: Json | undefined, payload: Json): void {
-  const what = describeEmpty(identity, payload) ?? findUncomparedPart(identity);
+  const what =
+    describeEmpty(identity, payload) ??
+    explainOverflow(identity, "its result", () => findUncomparedPart(identity));
   if (what === undefined) return;
   throw new DefinitionFault(
     `It returned ${what}, which is equal for all events. Return the fields to compare, as plain values. Write an optional one as { name: value ?? null }`,

@@ -1,4 +1,5 @@
 import { types } from "node:util";
+import { explainOverflow } from "./nesting.ts";
 import { classifyValue, hasPrivateFields } from "./plain-data.ts";
 
 /**
@@ -10,7 +11,9 @@ import { classifyValue, hasPrivateFields } from "./plain-data.ts";
  */
 export function copyValue<Value>(value: Value): Value {
   // A copy has the class and the fields of its original.
-  return copy(value, new Map()) as Value;
+  return explainOverflow(value, "the payload or the result of load()", () =>
+    copy(value, new Map()),
+  ) as Value;
 }
 
 /**

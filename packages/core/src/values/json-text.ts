@@ -4,6 +4,7 @@ import { type JsonEntry, stringifyJson } from "../base/json.ts";
 import { printable } from "../base/text.ts";
 import { redactKey } from "../diagnostics/payload-values.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
+import { explainOverflow } from "./nesting.ts";
 import {
   ContentLost,
   checkOwnFields,
@@ -20,9 +21,10 @@ export type CheckEntry = (entry: JsonEntry, getPlace: () => string) => void;
  *
  * @param name what messages call the value
  * @throws ContentLost if a part would not arrive
+ * @throws NestedTooDeeply
  */
-export const toJsonText = (value: unknown, name: string, check?: CheckEntry): string =>
-  stringifyJson(value, (entry) => {
+export function toJsonText(value: unknown, name: string, check?: CheckEntry): string {
+  const inspect = (entry: JsonEntry) => {
     const getPlace = () => describePlace(entry, name);
     const loss = findLoss(entry);
     if (loss !== undefined) throw new ContentLost(getPlace(), loss.what, loss.advice);
@@ -30,7 +32,9 @@ export const toJsonText = (value: unknown, name: string, check?: CheckEntry): st
     // JSON writes `new Number(1)` as 1.
     if (classifyValue(entry.value) === "primitive" || types.isBoxedPrimitive(entry.value)) return;
     checkOwnFields(entry.value, getPlace());
-  });
+  };
+  return explainOverflow(value, name, () => stringifyJson(value, inspect));
+}
 
 /** JSON has one type of number, so the receiver reads a large integer as a bigint, whatever it was. */
 export const warnOfLargeNumbers =

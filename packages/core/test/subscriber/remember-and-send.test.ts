@@ -152,6 +152,11 @@ test.each([
   ["too large", "あ".repeat(140_000), /is 420012 bytes/],
   ["a Response", { answer: new Response("") }, /is not JSON.*a Response/],
   ["a function", { method() {} }, /is not JSON.*function/],
+  [
+    "too many levels",
+    { deep: JSON.parse("[".repeat(9_999) + "]".repeat(9_999)) },
+    /its result is nested too deeply. Keep it within 1,000 levels/,
+  ],
   ["a bigint", 1n, /is not JSON.*BigInt/],
 ])("a result that is %s is undelivered at once, without a second call", async (_, result, why) => {
   const call = vi.fn(() => result);
