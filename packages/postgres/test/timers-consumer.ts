@@ -83,6 +83,17 @@ const orderPlaced = defineEvent({
   ],
 });
 
+/** Each delivery computes another time, and all its timers have the same id. */
+const trialStarted = defineEvent({
+  type: "trial.started",
+  schema: Named,
+  eventId: ({ id }) => `trial/${id}`,
+  write: ({ id }, { recordedAt }) => [
+    ...transaction(pool, (tx) => tx.query("insert into orders values ($1)", [id])),
+    timer(new Date(Date.parse(recordedAt) + 86_400_000), paymentDue, { id: "trial" }),
+  ],
+});
+
 // A timer that sets the next one
 
 /** A definition cannot name itself in its own initializer, so its timer takes this shape. */
@@ -101,5 +112,5 @@ const planRenewed = defineEvent({
 });
 
 export const handler = createConsumer({
-  events: [holdExpired, holdPlaced, seatAdded, paymentDue, orderPlaced, planRenewed],
+  events: [holdExpired, holdPlaced, seatAdded, paymentDue, orderPlaced, trialStarted, planRenewed],
 });

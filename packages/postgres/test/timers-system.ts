@@ -1,5 +1,6 @@
 // Runs timers-consumer.ts and the sweeper as real processes, with the roles that they have on AWS.
 import { join } from "node:path";
+import { asObject } from "@todoke/core/base/object";
 import type { Rule } from "@todoke/local/faults/faults";
 import { pass } from "@todoke/local/faults/gateway";
 import { asRecords } from "@todoke/local/faults/wire";
@@ -166,6 +167,11 @@ export async function startTimerSystem(postgres: TestPostgres, { fifo }: { fifo:
         .filter(({ sk }) => sk === "row")
         .map(({ event_id, reason }) => `${event_id} ${reason}`)
         .sort(),
+
+    listErrorCases: async () =>
+      (await rows.all("TodokeDeadLetters"))
+        .filter(({ sk }) => sk === "row")
+        .map(({ error_facts }) => asObject(error_facts).case),
 
     /** The tasks for which the overview has the problem `task_failing`. */
     async listFailingTasks() {
