@@ -62,6 +62,27 @@ test("late timers are a problem on the overview, and are marked on the page Swee
   system.faults.clear();
 });
 
+test("the overview, the page Sweeper and the setting event say that timers wait, and why", async () => {
+  await setTimers();
+  await act("POST", "/consumer/pause", { reason: "Maintenance" });
+  await act("POST", "/sandbox/clock", { seconds: 3_600 });
+  await system.sweeper.idle();
+  const page = await open("/");
+  for (const path of ["/", "/sweeper", "/events/booking-1"]) {
+    await page.goto(path);
+    await says(main(page), /Timers are waiting.*The consumer was paused/);
+  }
+  await says(main(page), "The first has been due since 13:00:00");
+  await page.evaluate(axe.source);
+  expect(await page.evaluate('axe.run("main").then((all) => all.violations)')).toEqual([]);
+
+  await act("POST", "/consumer/resume", { reason: "Maintenance is over" });
+  await system.sweeper.run();
+  await page.goto("/sweeper");
+  await says(main(page), "1 in total");
+  expect(await main(page).innerText()).not.toContain("Timers are waiting");
+});
+
 test("an admin finds a timer by its payload, and gives it up", async () => {
   await setTimers();
   const page = await open("/personal-data");

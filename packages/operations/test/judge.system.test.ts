@@ -362,6 +362,14 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
     "consumer#load order.placed",
   ],
   [
+    "timers_waiting",
+    (now) => {
+      const timers = { waiting: { reason: "consumer_behind", since: began } } as const;
+      return { sweeper: { ...buildFacts(now).sweeper, flag: { timers } } };
+    },
+    "Timers are waiting",
+  ],
+  [
     "task_failing",
     (now) => {
       const jobs = { since: began, failed_at: isoTime(now), error: "AccessDeniedException: No" };

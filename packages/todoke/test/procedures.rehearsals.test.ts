@@ -18,9 +18,29 @@ import { invoice, openStage, type Stage } from "./stage.ts";
 const step = (start: string) => block("rollback.md", start);
 const severalDeploys = { timeout: 600_000 };
 
+/** Each plan sets a timer, whose event adds 1 to the balance of a customer with the plan's name. */
+const CONSUMER = `
+  import { createConsumer, defineEvent, timer } from "todoke";
+  import * as z from "zod";
+  import { Balance, invoicePaid } from "./events.ts";
+  const schema = z.object({ plan: z.string() });
+  const planRenewed = defineEvent({
+    type: "plan.renewed", schema, eventId: ({ plan }) => "renewed/" + plan,
+    write: ({ plan }) => [Balance.update({ customerId: plan }).add({ yen: 1 })],
+  });
+  const planStarted = defineEvent({
+    type: "plan.started", schema, eventId: ({ plan }) => "started/" + plan,
+    write: ({ plan }) => [timer(new Date("2020-01-01"), planRenewed, { plan })],
+  });
+  export const handler = createConsumer({ events: [invoicePaid, planStarted, planRenewed] });`;
+/** Its timer is due at the next run of the sweeper. */
+const startPlan = (plan: string) => ({ type: "plan.started", data: { plan } });
+const countTimers = async () => (await stage.api("/sweeper/timers")).total.count;
+
 let stage: Stage;
 beforeAll(async () => {
   stage = await openStage();
+  writeInto(stage.app, "src/consumer.ts", CONSUMER);
   await stage.deploy();
   await stage.listen();
 });
@@ -160,6 +180,7 @@ test(
     await leaveUndelivered(undelivered);
     await leaveDeadLetter("redriven", redriven);
     await stage.leavePending(invoice("pending", "T", 100));
+    await stage.deliver([startPlan("restored")]);
     const restore = await backUp(["InvoicesInbox", "Billing", "StatisticsInbox"]);
     await stage.sweep();
     await sendAgain();
@@ -170,6 +191,7 @@ test(
 
     // Steps 1 to 3.
     await stage.api("/consumer/pause", {});
+    await stage.api("/sweeper/pause", {});
     await stage.deployed.send(invoice("waiting", "T", 100_000));
     const definitions = block("operations.md", "STAGE=production");
     const calls = await run(definitions + step("TIME=") + step("for old in"));
@@ -192,10 +214,16 @@ test(
     // Step 5.
     const list = (command: string) => run(`${command.trim()} 2>&1 || echo "exit $?"`, names);
     const lostEvents = step('npx todoke recover missing "$INBOX"');
-    expect(await list(lostEvents)).toBe("redriven\nlate\n2 missing\nexit 1\n");
+    expect(await list(lostEvents)).toBe("renewed/restored\nredriven\nlate\n3 missing\nexit 1\n");
     await stage.api("/consumer/resume", {});
-    await stage.sweep();
     await stage.deliver([early, undelivered, redriven, late]);
+    // The pause has outlasted the deploy, so the restored timer waits for the producers' events.
+    await stage.sweep();
+    expect([await countTimers(), await stage.balance("restored")]).toEqual([1, 0]);
+    await stage.api("/sweeper/resume", {});
+    await stage.sweep();
+    await stage.drained();
+    expect(await stage.balance("restored")).toBe(1);
     expect(await list(lostEvents)).toBe("0 missing\n");
     expect([await stage.balance("T"), await stage.counted()]).toEqual([111_111, counted + 5]);
 
@@ -245,6 +273,7 @@ test(
     await stage.api("/sweeper/pause", {});
     // It is in a queue that the deploy deletes. The paused sweeper still stores it.
     await leaveUndelivered(invoice("F-4", "F", 1_000));
+    await stage.deliver([startPlan("switched")]);
     await stage.sweep();
     const receiptsKey = () =>
       find(stage.resources, "lambda/function:Function", "InvoicesConsumerFunction").inputs
@@ -254,6 +283,8 @@ test(
     expect(receiptsKey()).toBe("shop/Invoices");
     // A run before the other app has subscribed again must publish nothing.
     await stage.sweep();
+    // No timer has gone to the old queue.
+    expect(await countTimers()).toBe(1);
     await stage.listen();
     await stage.api("/sweeper/resume", {});
 
@@ -264,6 +295,7 @@ test(
     await stage.deliver([retried, invoice("F-5", "F", 10_000)], "F");
     expect([await stage.balance("F"), await stage.counted()]).toEqual([11_111, counted + 5]);
     expect(await stage.notifications("F-1", "F-2", "F-3", "F-4", "F-5")).toEqual([2, 1, 1, 1, 1]);
+    expect(await stage.balance("switched")).toBe(1);
     expect(await openReasons()).toEqual([]);
     expect(find(stage.resources, "sqs/queue:Queue", "StatisticsQueueQueue").id).toMatch(/\.fifo$/);
   },
