@@ -23,9 +23,11 @@ const QUICK = [2, 5, 15, 45];
 export const FAULTS = ["throws", "exits", "loops", "cannot start", "disabled"] as const;
 /**
  * `hot row`: one order in four seconds is finished. `recurs`: `throws` for 20 seconds of each minute.
+ * `load throws`: the `load` of each order fails, which no probe finds.
  * `gives up`: each order becomes a dead letter, or undelivered. Only `giveUp` makes a group.
  */
-export type Mode = "healthy" | "slow" | "hot row" | "recurs" | "gives up" | (typeof FAULTS)[number];
+export type Mode =
+  "healthy" | "slow" | "hot row" | "recurs" | "gives up" | "load throws" | (typeof FAULTS)[number];
 
 /** What an event does whatever the mode. `waits` is `NotYet`, `pauses` is `RetryAfter`, and `throws` a failing `load`. */
 export type Habit = "throws" | "exits" | "waits" | "pauses";
@@ -81,6 +83,7 @@ export function createModel(options: Options = {}) {
     backlog_at: 0,
     backlog_sent_at: 0,
   };
+  const lastByMinute = new Map<string, number>();
   const alertsOf = createAlerts();
   let memory: Memory = {};
   /** Its messages wait in the queue of failures until the sweeper has imported them. */
@@ -101,7 +104,7 @@ export function createModel(options: Options = {}) {
   }
 
   function reasonOf({ habit }: Message, mode: Mode): RetryRow["reason"] | undefined {
-    if (habit === "throws" || habit === "pauses")
+    if (habit === "throws" || habit === "pauses" || (mode === "load throws" && !habit))
       return isSubscriber ? "handler_failed" : "load_failed";
     if (mode === "throws" || (mode === "recurs" && truth.now % 60 < 20))
       return isSubscriber ? "handler_failed" : "unavailable";
@@ -129,10 +132,11 @@ export function createModel(options: Options = {}) {
           minute().recorded += 1;
           minute().sent_consumer += 1;
           doneAt = now;
+          lastByMinute.set(minute().at, now * 1_000);
         }
         report.finished += 1;
-        if (isFifo && one.receives === 1 && now - one.sentAt > TIMEOUT) {
-          report.late_at = now * 1_000;
+        if (one.receives === 1 && now - one.sentAt > TIMEOUT) {
+          if (isFifo) report.late_at = now * 1_000;
           report.backlog_at = now * 1_000;
           report.backlog_sent_at = one.sentAt * 1_000;
         }
@@ -195,6 +199,10 @@ export function createModel(options: Options = {}) {
     return {
       ...buildFacts(now, { consumer: queue }),
       minutes: minutes.slice(-10),
+      lastRecorded: minutes.slice(-10).flatMap((one) => {
+        const at = lastByMinute.get(one.at);
+        return at ? { event_type: "order", at, is_rough: false } : [];
+      }),
       newestRows: [{ event_type: "order", recorded_at: iso(doneAt) }],
     };
   }

@@ -3,6 +3,8 @@
 import { isoTime } from "@todoke/core/base/time";
 import type { TimerState } from "@todoke/core/ops/timer-state";
 import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
+import type { RetryRow } from "@todoke/operations/retrying/rows";
+import { buildSweepRun } from "@todoke/testing/facts";
 import { describe, expect, test, vi } from "vitest";
 import { createSeededRandom } from "../../lab/src/explore/random.ts";
 import { createModel, FAULTS, type Habit, type Mode, type Options } from "./pipeline-model.ts";
@@ -21,12 +23,13 @@ function createSweptModel(options: Options = {}) {
     const at = isoTime(facts.now);
     const failing = source ? [{ source, since: at, failed_at: at, error: "Error" } as const] : [];
     const isProbed = facts.queues[0].content?.retries.rows.length || mode === "cannot start";
-    return {
+    const swept: Facts = {
       ...facts,
       consumer: { state: mode === "disabled" ? "paused" : "running" },
       probed: isProbed ? { ...NOT_PROBED, failing } : NOT_PROBED,
       sweeper: { ...facts.sweeper, flag: { timers } },
     };
+    return options.changeFacts?.(swept, mode) ?? swept;
   }
   const model = createModel({ isQuick: true, ...options, pollSeconds: 60, changeFacts });
   /** All timers that were due until then are sent. */
@@ -40,7 +43,7 @@ function createSweptModel(options: Options = {}) {
       const { until, reason, consumerState } = seen.timerLimit;
       timers = consumerState;
       const { now } = model.truth;
-      const isNew = (sentAt: number) => sentAt > sentUntil && sentAt <= until / 1_000;
+      const isNew = (sentAt: number) => sentAt >= sentUntil && sentAt < until / 1_000;
       const overtakenAges = model
         .listOrders()
         .filter(isNew)
@@ -51,6 +54,14 @@ function createSweptModel(options: Options = {}) {
   }
   return { ...model, pass };
 }
+
+const changeRows =
+  (change: (row: RetryRow) => RetryRow) =>
+  (facts: Facts): Facts => {
+    const [{ content = expect.unreachable(), ...queue }] = facts.queues;
+    const retries = { ...content.retries, rows: content.retries.rows.map(change) };
+    return { ...facts, queues: [{ ...queue, content: { ...content, retries } }] };
+  };
 
 const MINUTE = 60;
 const HOUR = 60 * MINUTE;
@@ -146,4 +157,104 @@ test("beside a blocked FIFO group, timers follow the backlog of the other groups
   expect(listOrders().length).toBeGreaterThan(170);
   expect(maxLag(runs)).toBeLessThanOrEqual(5 * MINUTE);
   expect(runs.flatMap(({ overtakenAges }) => overtakenAges)).toEqual([]);
+});
+
+describe("an outage that only the failures of one type show", () => {
+  test.each([7, 50])(
+    "holds timers until its last event is retried, with one each %i s",
+    (seconds) => {
+      const { pass } = createSweptModel();
+      pass(5 * MINUTE, "healthy", every(seconds));
+      const runs = [
+        ...pass(40 * MINUTE, "load throws", every(seconds)),
+        ...pass(6 * MINUTE, "healthy", every(seconds)),
+      ];
+      expect(runs.flatMap(({ overtakenAges }) => overtakenAges)).toEqual([]);
+      expect(runs.at(-1)?.lag).toBeLessThanOrEqual(MINUTE);
+    },
+  );
+
+  test("holds them for an hour at most, also if no event succeeds", () => {
+    const { pass } = createSweptModel();
+    expect(maxLag(pass(3 * HOUR, "load throws", every(50)))).toBeLessThanOrEqual(HOUR + MINUTE);
+  });
+
+  test("is not assumed if other events of the type succeed", () => {
+    const asOrders = changeRows((row) => ({ ...row, event_type: "order" }));
+    const { pass, send } = createSweptModel({ changeFacts: asOrders });
+    for (let count = 0; count < 5; count++) send("throws");
+    expect(maxLag(pass(20 * MINUTE, "healthy", perSecond(1)))).toBeLessThanOrEqual(3 * MINUTE);
+  });
+});
+
+test.each(["throttled", "row_changed", "out_of_time"] as const)(
+  "timers wait an hour for an event that keeps meeting %s, and no longer",
+  (reason) => {
+    const { pass, send } = createSweptModel({
+      changeFacts: changeRows((row) => ({ ...row, reason })),
+    });
+    send("throws");
+    const runs = pass(70 * MINUTE, "healthy", perSecond(1));
+    expect(maxLag(runs)).toBeGreaterThan(58 * MINUTE);
+    expect(runs.at(-1)?.lag).toBe(30);
+  },
+);
+
+test("a backlog that came slowly is followed by its own times, beside a delayed event", () => {
+  const { pass, send } = createSweptModel({ concurrency: 1, requestedSeconds: 86_400 });
+  send("pauses");
+  pass(10, "healthy");
+  const runs = [
+    ...pass(HOUR, "disabled", perSecond(1)),
+    ...pass(20 * MINUTE, "healthy", perSecond(10)),
+  ];
+  expect(runs.flatMap(({ overtakenAges }) => overtakenAges)).toEqual([]);
+  expect(runs.at(-1)?.lag).toBeLessThanOrEqual(7 * MINUTE);
+});
+
+test.each([false, true])("a poison message among others costs minutes (fifo: %s)", (isFifo) => {
+  const { pass, send } = createSweptModel({ isFifo });
+  pass(5 * MINUTE, "healthy", every(2));
+  send("exits");
+  expect(maxLag(pass(30 * MINUTE, "healthy", every(2)))).toBeLessThanOrEqual(10 * MINUTE);
+});
+
+test("a failed read of SQS, or a throttled probe, does not count as an outage", () => {
+  const failure = { source: "lambda", since: "", failed_at: "", error: "Throttled" } as const;
+  function changeFacts(facts: Facts): Facts {
+    const [queue] = facts.queues;
+    const isUnread = facts.now % 300_000 === 0;
+    return {
+      ...facts,
+      queues: [isUnread ? { ...queue, content: undefined } : queue],
+      probed: { ...NOT_PROBED, failing: [failure] },
+    };
+  }
+  const { pass } = createSweptModel({ changeFacts });
+  expect(maxLag(pass(20 * MINUTE, "healthy", perSecond(1)))).toBe(90);
+});
+
+test("after a gap in the sweeper's runs, timers wait for the messages that may have crashed", () => {
+  let lastRunAt: number | undefined;
+  function changeFacts(facts: Facts): Facts {
+    const runs = [buildSweepRun(lastRunAt ?? facts.now)];
+    return { ...facts, sweeper: { ...facts.sweeper, runs } };
+  }
+  const { pass, truth } = createSweptModel({ changeFacts });
+  pass(5 * MINUTE, "healthy", perSecond(1));
+  lastRunAt = (truth.now - 2 * MINUTE) * 1_000;
+  expect(pass(MINUTE, "healthy", perSecond(1))).toMatchObject([{ reason: "consumer_recovering" }]);
+  lastRunAt = undefined;
+  expect(pass(4 * MINUTE, "healthy", perSecond(1)).map(({ lag }) => lag)).toEqual([
+    150, 210, 270, 30,
+  ]);
+});
+
+test("timers wait after a pause that no run has seen", () => {
+  const resumed = (facts: Facts): Facts => ({
+    ...facts,
+    consumer: { state: "running", resumed_at: isoTime(facts.now - 5_000) },
+  });
+  const { pass } = createSweptModel({ changeFacts: resumed });
+  expect(pass(MINUTE, "healthy", perSecond(1))).toMatchObject([{ reason: "consumer_recovering" }]);
 });

@@ -39,6 +39,8 @@ const holdPaid = defineEvent({
   type: "hold.paid",
   schema: Named,
   eventId: ({ id }) => `paid/${id}`,
+  // No transaction has begun when this read fails.
+  load: async ({ id }) => void (id.startsWith("read") && (await pool.query("select 1"))),
   write: ({ id }) =>
     transaction(pool, (tx) =>
       tx.query(

@@ -55,7 +55,11 @@ export async function startHoldSystem(postgres: TestPostgres, { fifo = false } =
   const countMessages = () => system.messaging.inspect(system.messaging.events);
   const isIdle = () => system.consumer.underWay === 0 && countMessages().ready === 0;
   /** Messages that wait for a retry stay. */
-  const settle = () => expect.poll(isIdle, OFTEN).toBe(true);
+  async function settle(): Promise<void> {
+    // A batch that the poller has just received is neither ready nor under way.
+    const staysIdle = async () => isIdle() && (await wait(100, true)) && isIdle();
+    await expect.poll(staysIdle, OFTEN).toBe(true);
+  }
 
   /** On a FIFO queue, the events of one id share a group. */
   async function send(type: string, ids: readonly string[], fields: object = {}): Promise<void> {
@@ -151,6 +155,9 @@ export async function startHoldSystem(postgres: TestPostgres, { fifo = false } =
       const rows = await postgres.query("select state, count(*)::int from holds group by state");
       return Object.fromEntries(rows.map(({ state, count }) => [state, count]));
     },
+
+    waitForRetries: (count: number) =>
+      expect.poll(() => api("/overview")).toMatchObject({ retrying: { count } }),
 
     countTimers: async () => Object(await api("/sweeper/timers")).total.count,
 

@@ -103,6 +103,7 @@ export function buildFacts(
     logUrl: undefined,
     minutes: [buildMinute(now, { recorded: 1, sent_consumer: 1 })],
     minutesReadAt: now,
+    lastRecorded: [],
     backlog: { pending: none, stale: none, parked: none },
     backlogCountedAt: undefined,
     sweeper: { flag: undefined, runs: [buildSweepRun(now)], intervalSeconds: 60 },

@@ -18,6 +18,8 @@ export interface TimerState {
   readonly is_consumer_down?: true;
   /** When the consumer was first seen to work after that. */
   readonly consumer_up_at?: string;
+  /** When a run last saw the events of one type fail together. */
+  readonly type_outage_at?: string;
   /** Set if the last run has held back due timers. `since` is the time of the first. */
   readonly waiting?: { readonly reason: TimerWaitReason; readonly since: string };
 }

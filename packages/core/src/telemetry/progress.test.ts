@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isLate } from "./progress.ts";
+import { findBacklogSentTime, isLate } from "./progress.ts";
 
 test.each([
   { queue: "events.fifo", receives: 1, seconds: 401, is: true },
@@ -17,4 +17,17 @@ test.each([
     messageAttributes: {},
   };
   expect(isLate({ finished: [record], retrySeconds: 200 }, one.seconds * 1_000)).toBe(one.is);
+});
+
+test("a backlog is reported by its oldest first attempt, from 30 seconds on", () => {
+  const record = (sentAt: number, receives: number) => ({
+    messageId: "m-1",
+    body: "",
+    eventSourceARN: "arn:aws:sqs:us-east-1:000000000000:events",
+    attributes: { ApproximateReceiveCount: String(receives), SentTimestamp: String(sentAt) },
+    messageAttributes: {},
+  });
+  const finished = [record(1_000, 2), record(6_000, 1), record(5_000, 1)];
+  const findAt = (now: number) => findBacklogSentTime({ finished, retrySeconds: 200 }, now);
+  expect([findAt(35_000), findAt(35_001)]).toEqual([undefined, 5_000]);
 });

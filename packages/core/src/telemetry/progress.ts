@@ -33,24 +33,32 @@ export interface BatchProgress {
 export const REPEAT_MILLISECONDS = 2_000;
 
 /**
- * When the oldest message of a FIFO queue was sent that had its first attempt in this batch. While
- * one group waits, only a late first attempt shows that the other groups are behind. On a standard
- * queue it would show nothing, because a message there can have its own delay.
+ * Whether a message of a FIFO queue had its first attempt too late. While one group waits, only a
+ * late first attempt shows that the other groups are behind. On a standard queue it would show
+ * nothing, because a message there can have its own delay.
  *
- * @returns epoch milliseconds, or Infinity
+ * @param now epoch milliseconds
  */
-const findFirstSentTime = ({ finished }: BatchProgress): number =>
-  finished
-    .filter((record) => record.eventSourceARN.endsWith(".fifo") && receiveCount(record) === 1)
-    .reduce((first, { attributes }) => Math.min(first, Number(attributes.SentTimestamp)), Infinity);
+export const isLate = ({ finished, retrySeconds }: BatchProgress, now: number): boolean =>
+  finished.some(
+    (record) =>
+      record.eventSourceARN.endsWith(".fifo") &&
+      receiveCount(record) === 1 &&
+      now - Number(record.attributes.SentTimestamp) > behindSeconds(retrySeconds) * 1_000,
+  );
 
-/** Whether a first attempt on a FIFO queue came after a backlog. @param now epoch milliseconds */
-export const isFromBacklog = (batch: BatchProgress, now: number): boolean =>
-  now - findFirstSentTime(batch) > limits.consumerTimeoutSeconds * 1_000;
-
-/** Whether it came so late that the function is behind. @param now epoch milliseconds */
-export const isLate = (batch: BatchProgress, now: number): boolean =>
-  now - findFirstSentTime(batch) > behindSeconds(batch.retrySeconds) * 1_000;
+/**
+ * Finds the oldest message that has waited longer than an attempt takes for its first one. It may
+ * only have been delayed, and timers are then more cautious than they need to be.
+ *
+ * @returns when it was sent, in epoch milliseconds
+ */
+export function findBacklogSentTime({ finished }: BatchProgress, now: number): number | undefined {
+  const sentAt = finished
+    .filter((record) => receiveCount(record) === 1)
+    .reduce((first, { attributes }) => Math.min(first, Number(attributes.SentTimestamp)), now);
+  return now - sentAt > limits.consumerTimeoutSeconds * 1_000 ? sentAt : undefined;
+}
 
 /** @returns the function that reports one batch; it never throws */
 export function createProgressReporter(table: OpsTable) {
@@ -75,7 +83,7 @@ export function createProgressReporter(table: OpsTable) {
     // without it, the subscriber would still seem to give up everything.
     const isUrgent = (wasLate && !lastWasLate) || (lastGaveUpAll && !gaveUpAll);
     const save = (now: number) => {
-      const sentAt = isFromBacklog(batch, now) ? findFirstSentTime(batch) : undefined;
+      const sentAt = findBacklogSentTime(batch, now);
       const setClauses = [
         "finished_at = :now",
         ...(wasLate ? ["late_at = :now"] : []),

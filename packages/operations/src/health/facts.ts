@@ -4,6 +4,7 @@
 import type {
   DefinitionsColumns,
   IgnoredType,
+  LastOfType,
   Signal,
   WebhooksColumns,
 } from "@todoke/core/ops/columns";
@@ -23,6 +24,8 @@ export interface FirstFacts extends MessagingFacts {
   /** The counters of the last ten minutes, oldest first. */
   readonly minutes: c.Metrics["points"];
   readonly minutesReadAt: number;
+  /** For each of those minutes, when each event type was last recorded in it. */
+  readonly lastRecorded: readonly LastOfType[];
   readonly backlog: c.Overview["backlog"];
   /** Set if a count of the backlog is from an earlier request. */
   readonly backlogCountedAt: number | undefined;

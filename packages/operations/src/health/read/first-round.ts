@@ -102,6 +102,7 @@ export async function readFirstRound(
     consumer,
     deployedAt: deploys?.[0]?.at,
     ignored,
+    lastRecorded: ignored.minutes.flatMap(({ lasts }) => lasts),
     ignoredTypes: trackIgnored(ignored.saved, ignored.minutes).types,
     logUrl: buildLogUrl(context),
     sweeper,
