@@ -136,7 +136,7 @@ export function createModel(options: Options = {}) {
         }
         report.finished += 1;
         if (one.receives === 1 && now - one.sentAt > TIMEOUT) {
-          if (isFifo) report.late_at = now * 1_000;
+          if (isFifo && now - one.sentAt > 2 * RETRY) report.late_at = now * 1_000;
           report.backlog_at = now * 1_000;
           report.backlog_sent_at = one.sentAt * 1_000;
         }

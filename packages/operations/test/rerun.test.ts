@@ -440,7 +440,7 @@ describe.each(["subscriber.replay", "subscriber.rerun"])("%s", (action) => {
         ...toOpsTable(world.direct, "Ops"),
         clock: world.clock,
       });
-      const finished = [{ eventSourceARN: loyalty.arn } as QueueRecord];
+      const finished = [{ eventSourceARN: loyalty.arn, attributes: {} } as QueueRecord];
       await report(
         kinds.subscriberProgress.row(loyalty.arn),
         { finished, handlers, retrySeconds: 30 },
