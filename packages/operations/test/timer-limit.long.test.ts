@@ -216,7 +216,10 @@ test.each([false, true])("a poison message among others costs minutes (fifo: %s)
   const { pass, send } = createSweptModel({ isFifo });
   pass(5 * MINUTE, "healthy", every(2));
   send("exits");
-  expect(maxLag(pass(30 * MINUTE, "healthy", every(2)))).toBeLessThanOrEqual(10 * MINUTE);
+  const lag = maxLag(pass(30 * MINUTE, "healthy", every(2)));
+  // CloudWatch shows it, so timers wait for its first retries.
+  expect(lag).toBeGreaterThan(5 * MINUTE);
+  expect(lag).toBeLessThanOrEqual(10 * MINUTE);
 });
 
 test("a failed read of SQS, or a throttled probe, does not count as an outage", () => {
@@ -257,4 +260,41 @@ test("timers wait after a pause that no run has seen", () => {
   });
   const { pass } = createSweptModel({ changeFacts: resumed });
   expect(pass(MINUTE, "healthy", perSecond(1))).toMatchObject([{ reason: "consumer_recovering" }]);
+});
+
+test.each<[number, Mode]>([
+  [1, "throws"],
+  [3, "load throws"],
+])("after an outage, timers wait for the retry of each of %i events (%s)", (count, fault) => {
+  for (let seconds = 10 * MINUTE; seconds < 14 * MINUTE; seconds += 20) {
+    const { pass } = createSweptModel();
+    const runs = [
+      ...pass(seconds, fault, (second) => Number(second % 25 === 0 && second < count * 25)),
+      ...pass(5 * MINUTE, "healthy"),
+    ];
+    expect(runs.flatMap(({ overtakenAges }) => overtakenAges)).toEqual([]);
+    expect(runs.at(-1)?.lag).toBe(0);
+  }
+});
+
+test("timers wait for an event whose Postgres transaction cannot begin, however long that takes", () => {
+  const error_facts = { outage: true, text_hash: "" } as const;
+  const { pass, send } = createSweptModel({
+    changeFacts: changeRows((row) => ({ ...row, error_facts })),
+  });
+  send("throws");
+  expect(pass(2 * HOUR, "healthy", every(5)).at(-1)).toMatchObject({
+    lag: 2 * HOUR,
+    reason: "consumer_failing",
+  });
+});
+
+test("timers move on while only bad events arrive", () => {
+  const withOwnTypes = changeRows((row) => ({ ...row, event_type: row.id }));
+  const { pass, send } = createSweptModel({ changeFacts: withOwnTypes });
+  const runs = Array.from({ length: 30 }, () => {
+    send("throws");
+    return pass(MINUTE, "healthy");
+  }).flat();
+  expect(maxLag(runs)).toBeLessThanOrEqual(3 * MINUTE);
 });
