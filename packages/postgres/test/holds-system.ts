@@ -100,6 +100,18 @@ export async function startHoldSystem(postgres: TestPostgres, { fifo = false } =
     await expect.poll(countBatches, OFTEN).toBeGreaterThanOrEqual(wanted);
   }
 
+  /** Under traffic: the consumer has finished the messages that were visible, and has reported that. */
+  async function keepUp(): Promise<void> {
+    await expect.poll(() => countMessages().ready, OFTEN).toBeLessThan(10);
+    // The first can share a batch with those messages, and the second cannot.
+    for (const id of [randomUUID(), randomUUID()]) {
+      await send("page.viewed", [id]);
+      const readStatus = async () =>
+        (await fetch(`${web.url}/api/v1/events/viewed%2F${id}`)).status;
+      await expect.poll(readStatus, { ...OFTEN, interval: 100 }).toBe(200);
+    }
+  }
+
   return {
     get system() {
       return system;
@@ -119,15 +131,15 @@ export async function startHoldSystem(postgres: TestPostgres, { fifo = false } =
       const isPlaced = async () =>
         (await postgres.query("select from holds where id = any($1)", [ids])).length === ids.length;
       await expect.poll(isPlaced, OFTEN).toBe(true);
-      await (traffic ? waitForBatches(2) : settle());
+      await (traffic ? keepUp() : settle());
     },
 
     /** From now on, the queue is never empty, and the consumer keeps up. */
     startTraffic(): void {
-      slowDown(150);
+      slowDown(200);
       const started = { isOn: true };
       const sendViews = async () => {
-        for (; started.isOn; await wait(50)) await send("page.viewed", [randomUUID()]);
+        for (; started.isOn; await wait(100)) await send("page.viewed", [randomUUID()]);
       };
       traffic = Object.assign(started, { ended: sendViews() });
     },
@@ -142,7 +154,7 @@ export async function startHoldSystem(postgres: TestPostgres, { fifo = false } =
       const reasons: string[] = [];
       for (let minute = 0; minute < minutes; minute++) {
         system.moveClock(60);
-        await (work?.() ?? (traffic ? waitForBatches(4) : settle()));
+        await (work?.() ?? (traffic ? keepUp() : settle()));
         expect(await system.sweeper.run()).toMatchObject({ kind: "returned" });
         const sweeper = (await api("/sweeper")) as Overview["sweeper"];
         reasons.push(sweeper.timers_waiting?.reason ?? "none");
