@@ -263,7 +263,7 @@ export async function clear({ aws, postgres }: SqlWorld): Promise<void> {
   for (const { order_id } of await aws.rows.all("Orders"))
     await aws.rows.delete("Orders", { order_id });
   await postgres.query(
-    "delete from purses; delete from todoke_receipts; delete from todoke_notifications",
+    "delete from purses; delete from times; delete from todoke_receipts; delete from todoke_notifications",
   );
 }
 
@@ -284,6 +284,18 @@ export async function observe({ aws, postgres }: SqlWorld): Promise<Observed> {
   const pending = inbox
     .filter(({ status }) => status === "pending")
     .map(({ notification }) => JSON.parse(Object(notification).body));
+  const timers = inbox.filter(({ event_id }) => isTimerKey(String(event_id)));
+  const withTimes = [
+    ...asked,
+    ...pending,
+    ...timers.map(({ caused_by, body }) => ({
+      ...JSON.parse(String(caused_by)),
+      ...JSON.parse(String(body)).data,
+    })),
+  ].filter(({ at }) => at !== undefined);
+  const times = await postgres.query("select id, at from times");
+  for (const { event_id: id, at } of withTimes)
+    expect(times, "the time of a row, its timer and its notification").toContainEqual({ id, at });
   const published = [...asked, ...pending].map(({ event_id, result }) => `${event_id} ${result}`);
   return {
     rows: Object.fromEntries([...items, ...sqlRows].map((row) => [row.order_id, row.coins])),

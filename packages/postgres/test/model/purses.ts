@@ -14,8 +14,8 @@ import type pg from "pg";
 import { z } from "zod";
 import { transaction } from "../../src/pg.ts";
 
-export const PURSES_TABLE =
-  "create table purses (name text primary key, coins int check (coins >= 0))";
+export const PURSES_TABLE = `create table purses (name text primary key, coins int check (coins >= 0));
+  create table times (id text, at text)`;
 
 const TableName = "Orders";
 const Purse = z.object({ coins: z.number() });
@@ -201,28 +201,40 @@ export const withMergeable = [
 
 const UPSERT = "insert into purses values ($1, $2) on conflict (name) do update set coins =";
 
-const depositInSql = (pool: pg.Pool, purse: string, coins: number) =>
-  transaction(pool, (tx) =>
-    tx.query(`${UPSERT} purses.coins + $2 returning coins`, [purse, coins]),
-  );
+const deposit = (purse: string, coins: number) => (tx: pg.PoolClient) =>
+  tx.query(`${UPSERT} purses.coins + $2 returning coins`, [purse, coins]);
 
-const withdrawInSql = (pool: pg.Pool, purse: string, coins: number) =>
+/** An even number of coins locks the row, so the isolation level of the type keeps changing. */
+const withdraw = (purse: string, coins: number) => async (tx: pg.PoolClient) => {
+  const lock = coins % 2 === 0 ? "for update" : "";
+  const [row] = (await tx.query(`select coins from purses where name = $1 ${lock}`, [purse])).rows;
+  if (row === undefined) throw notYet();
+  await tx.query("update purses set coins = $2 where name = $1", [purse, row.coins - coins]);
+};
+
+/** Also stores the event's time. `observe` compares it with that of its timer and its notification. */
+const withTime = <Result>(
+  pool: pg.Pool,
+  id: string,
+  at: string,
+  writeRows: (tx: pg.PoolClient) => Promise<Result>,
+) =>
   transaction(pool, async (tx) => {
-    const text = "update purses set coins = coins - $2 where name = $1";
-    if ((await tx.query(text, [purse, coins])).rowCount === 0) throw notYet();
+    await tx.query("insert into times values ($1, $2)", [id, at]);
+    return writeRows(tx);
   });
 
 const inPostgres = (pool: pg.Pool) => [
   defineEvent({
     ...common,
     type: "sqlDeposit",
-    write: ({ purse, coins }) => depositInSql(pool, purse, coins),
+    write: ({ purse, coins }) => transaction(pool, deposit(purse, coins)),
     notifyAfter: ({ rows }) => publish(rows[0].coins),
   }),
   defineEvent({
     ...common,
     type: "sqlWithdraw",
-    write: ({ purse, coins }) => withdrawInSql(pool, purse, coins),
+    write: ({ purse, coins }) => transaction(pool, withdraw(purse, coins)),
   }),
   defineEvent({
     ...common,
@@ -243,12 +255,16 @@ export const DAY_MILLISECONDS = 86_400_000;
 const toDate = (day: number) => new Date(DAY_ZERO + day * DAY_MILLISECONDS);
 
 /** No sweeper runs, so this event is never sent. */
-const dueShape = { type: "due", schema: z.object({ id: z.string() }), eventId: common.eventId };
+const dueShape = {
+  type: "due",
+  schema: z.object({ id: z.string(), at: z.string().optional() }),
+  eventId: common.eventId,
+};
 const due = defineEvent(dueShape);
 
 /** The id does not name the setting event, so many events set timers with the same id. */
-const setTimer = (purse: string, day: number, index = 0) =>
-  timer(toDate(day), due, { id: `due/${purse}/${index}` });
+const setTimer = (purse: string, day: number, index = 0, at?: string) =>
+  timer(toDate(day), due, { id: `due/${purse}/${index}`, ...(at && { at }) });
 
 /** One for each number of coins. */
 const TIMER_MISTAKES = [
@@ -290,13 +306,19 @@ const withTimers = (pool: pg.Pool) => [
   defineEvent({
     ...common,
     type: "timedSqlDeposit",
-    write: ({ purse, coins }) => [...depositInSql(pool, purse, coins), setTimer(purse, coins)],
-    notifyAfter: ({ rows }) => publish(rows[0].coins),
+    write: ({ id, purse, coins }, { recordedAt: at }) => [
+      ...withTime(pool, id, at, deposit(purse, coins)),
+      setTimer(purse, coins, 0, at),
+    ],
+    notifyAfter: ({ rows }, _, { recordedAt: at }) => ({ body: { result: rows[0].coins, at } }),
   }),
   defineEvent({
     ...common,
     type: "timedSqlWithdraw",
-    write: ({ purse, coins }) => [setTimer(purse, coins), ...withdrawInSql(pool, purse, coins)],
+    write: ({ id, purse, coins }, { recordedAt: at }) => [
+      setTimer(purse, coins, 0, at),
+      ...withTime(pool, id, at, withdraw(purse, coins)),
+    ],
   }),
   // It has several timers, and no row.
   defineEvent({
@@ -328,7 +350,7 @@ const withTimers = (pool: pg.Pool) => [
     type: "timedSqlLoaded",
     load: async ({ coins }) => coins,
     write: ({ purse }, { loaded }) => [
-      ...depositInSql(pool, purse, loaded),
+      ...transaction(pool, deposit(purse, loaded)),
       setTimer(purse, loaded),
     ],
   }),
