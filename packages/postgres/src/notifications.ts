@@ -1,5 +1,6 @@
 // The table `todoke_notifications` holds notifications that cannot be built again from the payload
 // alone. Receipts are permanent and hold no payload, so these notifications have their own table.
+import { buildRevoke } from "./grants.ts";
 import { buildKeyCondition, parseFirstValue, toSqlLiteral } from "./receipts.ts";
 
 /** `npx todoke sql notifications` prints this text. */
@@ -11,7 +12,7 @@ create table if not exists todoke_notifications (
   checked_at timestamptz not null default now(),
   primary key (component, event_id)
 );
-`;
+${buildRevoke("todoke_notifications")}`;
 
 /** The rows of one component in that table, inside one transaction. */
 export interface Notifications {
