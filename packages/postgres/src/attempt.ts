@@ -16,6 +16,11 @@ export interface Attempt {
   hasReturned?: true;
   /** The app's function waited for a second connection, so Todoke has closed this one. */
   isBlocked?: true;
+  /**
+   * The app's function has written through another connection. That write has committed, so Todoke
+   * does not roll back for reasons of its own: the next run would repeat the write.
+   */
+  hasWrittenOutside?: boolean;
   /** The `pg` pool of the attempt's connection, if that pool has passed through `guardPool`. */
   pool?: object;
   /**
@@ -31,7 +36,10 @@ export interface Attempt {
 export interface ObservedConnection {
   inTransaction: boolean;
   lastCommand?: string;
-  lastError?: SqlError;
+  /** As {@link Gate.errors}, but with the fields that a client drops. */
+  readonly errors: SqlError[];
+  /** If set, the pool closes the connection when the client returns it. */
+  mustClose?: boolean;
   /** Removes the connection from the pool, unless the client has returned it. */
   readonly release: () => void;
 }

@@ -28,7 +28,12 @@ export interface TransactionRequest {
   readonly receipt: SqlReceipt | undefined;
   /** The time limit of the whole transaction. */
   readonly milliseconds: number;
+  /** The level that the app has chosen. */
   readonly isolationLevel?: IsolationLevel | undefined;
+  /** The level that Todoke has chosen, if the app has chosen none. See isolation.ts. */
+  readonly ownLevel?: "repeatable read" | undefined;
+  /** Other code of the app can run meanwhile, as the handlers of a subscriber's batch do. */
+  readonly runsBesideApp?: boolean | undefined;
   readonly warn?: Warn | undefined;
 }
 

@@ -21,6 +21,12 @@ type TransactionFailureKind =
   | { readonly kind: "conflict"; readonly error: string }
   /** Todoke has rolled back for its own reasons. The next transaction can start at once. */
   | { readonly kind: "repeat"; readonly error: string }
+  /** The same, but the next transaction needs this level. Undefined stands for the database's. */
+  | {
+      readonly kind: "other-level";
+      readonly error: string;
+      readonly level: "repeatable read" | undefined;
+    }
   /** The database accepts no event now. */
   | { readonly kind: "unavailable"; readonly error: string; readonly reconnect?: true }
   /** This event must wait, for example for a migration. Other events may succeed. */
@@ -116,6 +122,20 @@ export function classifySqlError(sqlError: SqlError): TransactionFailure {
   // The server lacks resources, or has a system error.
   if (/^(53|58)/.test(code)) return { kind: "unavailable", error };
   return { kind: "waiting", error };
+}
+
+/**
+ * Whether the function could not expect this error, so that a savepoint has hidden a write that a
+ * retry would make. It expects the error of NOWAIT, and of a timeout that it has set itself.
+ */
+export function isUnexpected(
+  { code, message, routine }: SqlError,
+  hasOwnTimeout: boolean,
+): boolean {
+  if (/^(40001|40P01)$/.test(code)) return true;
+  // The server can translate the message, but not every client passes the routine on.
+  const isNowait = /lock|RangeVar/i.test(String(routine)) || /^could not obtain lock/.test(message);
+  return /^(55P03|57014)$/.test(code) && !hasOwnTimeout && !isNowait;
 }
 
 const PREPARED_STATEMENT_ADVICE =

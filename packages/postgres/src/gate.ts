@@ -2,8 +2,14 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { DefinitionFault } from "@todoke/core/base/errors";
 import type { Warn } from "@todoke/core/diagnostics/warnings";
 import { ABORTED, findSqlError, type SqlError } from "./failure.ts";
+import { Access } from "./isolation.ts";
 import { mistakes } from "./messages.ts";
 import { readEffects } from "./sql-text.ts";
+
+/** A write that the function has built, and that its client sends only when it is awaited. */
+export interface UnsentWrite {
+  use(): void;
+}
 
 /**
  * Every query that the app's function sends through `tx` passes the gate of its transaction. The
@@ -16,8 +22,11 @@ export class Gate {
   readonly temporaryTables = new Set<string>();
   /** Whether Todoke had to undo such a setting or temporary table. */
   hasChangedSession = false;
-  /** The error that aborted the transaction, or the last one that a savepoint took back. */
-  lastError: SqlError | undefined;
+  hasResetAll = false;
+  hasOwnTimeout = false;
+  readonly access = new Access();
+  /** The errors that savepoints have taken back, and last the one that has aborted the transaction. */
+  readonly errors: SqlError[] = [];
 
   readonly #warn: Warn;
   readonly #running = new Set<Promise<unknown>>();
@@ -30,9 +39,9 @@ export class Gate {
    * - `failed`: the gate was closed before that.
    */
   #state: "open" | "returned" | "finished" | "failed" = "open";
-  #hasSent = false;
-  /** Writes that the function has built, minus those that were sent. */
-  #unsentWrites = 0;
+  #hasLateQuery = false;
+  #mistake: string | undefined;
+  readonly #unsentWrites = new Set<UnsentWrite>();
 
   constructor(warn: Warn) {
     this.#warn = warn;
@@ -42,26 +51,45 @@ export class Gate {
     return this.#state === "finished" || this.#state === "failed";
   }
 
-  /** Notes a write that its client sends only when it is awaited. */
-  expectWrite(): void {
-    this.#unsentWrites += 1;
+  /** Whether the function has run, and has returned without an error. */
+  get hasFinished(): boolean {
+    return this.#state === "finished";
+  }
+
+  /** Why the function's rows must not be committed, although it has returned. */
+  get mistake(): string | undefined {
+    return this.#mistake ?? (this.#unsentWrites.size > 0 ? mistakes.unsent : undefined);
+  }
+
+  noteMistake(text: string): void {
+    this.#mistake ??= text;
+  }
+
+  expectWrite(): UnsentWrite {
+    const write: UnsentWrite = { use: () => void this.#unsentWrites.delete(write) };
+    if (!this.isClosed) this.#unsentWrites.add(write);
+    return write;
   }
 
   /** @throws DefinitionFault if the query must not be sent */
   admit(text: string, values?: readonly unknown[]): void {
     if (this.#state === "returned") this.#warn({ code: "sql_not_awaited" });
-    if (this.#state === "finished") this.#warn({ code: "sql_late_query" });
+    if (this.hasFinished) {
+      this.#hasLateQuery = true;
+      this.#warn({ code: "sql_late_query" });
+    }
     if (this.isClosed) throw new DefinitionFault(mistakes.late);
-    const { endsTransaction, writes, settings, temporaryTables } = readEffects(text, values);
-    if (endsTransaction) {
+    const effects = readEffects(text, values);
+    if (effects.endsTransaction) {
       this.#faults.push(new DefinitionFault(mistakes.ended));
       throw this.#faults.at(-1);
     }
-    this.#hasSent = true;
-    this.#unsentWrites = Math.max(0, this.#unsentWrites - writes);
-    for (const table of temporaryTables) this.temporaryTables.add(table);
-    for (const name of settings) {
-      if (name === undefined) this.#warn({ code: "sql_unknown_setting" });
+    this.access.note(effects);
+    this.hasResetAll ||= effects.resetsAll;
+    this.hasOwnTimeout ||= effects.setsTimeout;
+    for (const table of effects.temporaryTables) this.temporaryTables.add(table);
+    for (const name of effects.settings) {
+      if (name === undefined) this.noteMistake(mistakes.unknownSetting);
       else this.settings.add(name);
     }
   }
@@ -73,7 +101,7 @@ export class Gate {
         const sqlError = findSqlError(error);
         // After one error, every statement fails with ABORTED. That must not replace the first
         // error.
-        if (sqlError && sqlError.code !== ABORTED) this.lastError = sqlError;
+        if (sqlError && sqlError.code !== ABORTED) this.errors.push(sqlError);
       })
       .finally(() => this.#running.delete(running));
     this.#running.add(running);
@@ -92,9 +120,12 @@ export class Gate {
   }
 
   /** Takes the error of a promise that the function has neither awaited nor caught. */
-  noteUnhandled(error: unknown): void {
-    if (this.isClosed) this.#warn({ code: "sql_failed_late" });
-    else this.#faults.push(error);
+  noteUnhandled(error: unknown, origin: NodeJS.UncaughtExceptionOrigin): void {
+    if (!this.isClosed) return void this.#faults.push(error);
+    // After a failure, the next run does the work again. An uncaught exception can be the harmless
+    // `error` event of a cached client. And a late query has its own alert.
+    const isLost = this.hasFinished && origin === "unhandledRejection" && !this.#hasLateQuery;
+    this.#warn({ code: "sql_failed_late", isOnlyLogged: !isLost });
   }
 
   /**
@@ -136,14 +167,8 @@ export class Gate {
   }
 
   /** Call it after the commit. */
-  warnOfSuspiciousCode(): void {
-    if (this.#state !== "finished") return;
-    if (!this.#hasSent) this.#warn({ code: "sql_no_statement" });
-    else if (this.#unsentWrites > 0) this.#warn({ code: "sql_unsent_write" });
-    // These SQLSTATEs are a conflict (class 40), a lock timeout and a statement timeout.
-    if (/^(40|55P03|57014)/.test(this.lastError?.code ?? ""))
-      this.#warn({ code: "sql_caught_timeout" });
-    if (this.hasChangedSession) this.#warn({ code: "sql_session_state" });
+  warnOfSessionState(): void {
+    if (this.hasChangedSession || this.hasResetAll) this.#warn({ code: "sql_session_state" });
   }
 }
 
@@ -156,14 +181,4 @@ export function intercept(
   const original: unknown = Reflect.get(target, name);
   if (typeof original !== "function") return;
   Reflect.set(target, name, (...args: unknown[]) => replacement(original.bind(target), args));
-}
-
-/** Tells the gate about each write that the function starts to build with one of these methods. */
-export function watchBuilders(tx: object, methods: readonly string[], gate: Gate): void {
-  for (const name of methods) {
-    intercept(tx, name, (build, args) => {
-      gate.expectWrite();
-      return build(...args);
-    });
-  }
 }

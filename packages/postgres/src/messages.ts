@@ -1,5 +1,4 @@
 import { WORKING_DRIVER } from "@todoke/core/diagnostics/warning-table";
-import { formatWarning } from "@todoke/core/diagnostics/warnings";
 import { PRISMA_8_RECIPE } from "./prisma-8.ts";
 
 /**
@@ -20,7 +19,17 @@ export const mistakes = {
     "The function has ended its transaction itself, so some of its rows may be committed. " +
     "Check them before you redrive this event. Remove COMMIT and ROLLBACK from the function",
   late: "The transaction has ended. Await every query",
-  outside: formatWarning({ code: "sql_outside_transaction" }),
+  outside:
+    "The function uses `db` instead of `tx`. That query would run outside the transaction. " +
+    "Use `tx` for every query, also in extensions of the client",
+  unsent:
+    "The function built a write and never sent it. Await each query, and build a write only if " +
+    "you send it. With Kysely, also call .execute()",
+  nested:
+    "The function calls transaction() again, and that inner function never runs. Pass `tx` to it instead",
+  unknownSetting:
+    "The function changes a setting with a computed name for the whole session, so later events " +
+    "would see the change. Pass true as the last argument of set_config",
   blocked:
     "The function waits, but not for `tx`. It probably uses `db` instead of `tx` and waits for a " +
     "second connection. Use `tx` for every query, and check whether that query has written a row",
@@ -32,4 +41,12 @@ export const mistakes = {
   unknownKysely:
     "Todoke cannot see the queries of this Kysely, so a write could run outside its transaction. Nothing was written. Upgrade Todoke or use an earlier Kysely, and redrive this event",
   noTransactions: `This driver cannot keep a transaction open, so Todoke cannot work with it. ${WORKING_DRIVER}`,
+};
+
+/** The error texts for a client with which an event could go wrong unnoticed. The event waits. */
+export const wrongSetups = {
+  poolNotGuarded:
+    "The client's pool is not guarded, so a query could write outside the transaction, and each retry would repeat it. Events wait until you pass the client a `Pool` of `pg` that is wrapped in guardPool()",
+  singleClient: `Drizzle has a single Client, so the queries of other notifications could join this transaction, and be rolled back with it. Notifications wait. ${WORKING_DRIVER}`,
+  unsupportedDriver: `Todoke does not support this driver or this version of Drizzle, and cannot keep its queries inside the transaction. Events wait. ${WORKING_DRIVER}`,
 };

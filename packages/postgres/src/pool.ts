@@ -15,8 +15,8 @@ const guarded = new WeakSet<Pool>();
 const ignore = (): void => undefined;
 
 /**
- * Prepares a `pg` pool for `transaction()`. Kysely and Prisma hide their pool, so pass it through
- * this function. For `pg` and Drizzle, Todoke does that itself.
+ * Prepares a `pg` pool for `transaction()`. Kysely and Prisma hide their pool, so their events wait
+ * until you pass it through this function. For `pg` and Drizzle, Todoke does that itself.
  *
  * - A lost connection no longer ends the process with an unhandled `error` event.
  * - A query through `db` instead of `tx` is refused before it runs.
@@ -39,8 +39,8 @@ export function guardPool<AppPool extends Pool>(pool: AppPool): AppPool {
       // `tx`.
       const { attempt, inApp } = currentCaller() ?? {};
       if (inApp && attempt?.phase === "write" && attempt.connection && attempt.pool === pool) {
-        // Warn as well as throw, because the app's function may catch the error.
-        attempt.warn({ code: "sql_outside_transaction" });
+        // The app's function may catch the error.
+        attempt.gate.noteMistake(mistakes.outside);
         throw new DefinitionFault(mistakes.outside);
       }
       if (callback) return connect(callback);
@@ -73,7 +73,7 @@ function observe(client: PoolClient, pool: Pool, attempt: Attempt): PoolClient {
     },
     errorMessage(error: SqlError) {
       // Every statement after a failed one has the code `ABORTED`, which would hide the cause.
-      if (error.code !== ABORTED) observed.lastError = error;
+      if (error.code !== ABORTED) observed.errors.push(error);
     },
   });
   let isReleased = false;
@@ -81,11 +81,12 @@ function observe(client: PoolClient, pool: Pool, attempt: Attempt): PoolClient {
     if (isReleased) return;
     isReleased = true;
     for (const [name, listener] of listeners) connection.off(name, listener);
-    release(destroy);
+    release(destroy || observed.mustClose);
   };
   // Drizzle does not return the connection when BEGIN fails. A pool of one would stay empty.
   const observed: ObservedConnection = {
     inTransaction: false,
+    errors: [],
     release: () => releaseOnce(true),
   };
   for (const [name, listener] of listeners) connection.on(name, listener);

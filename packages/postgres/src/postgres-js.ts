@@ -1,10 +1,11 @@
-// What `todoke/postgres` and Drizzle on postgres.js have in common: the gate for their queries, and
-// a fix for a lost connection.
+// What `todoke/postgres` and Drizzle on postgres.js have in common: the gate for their queries, the
+// watch for a write that bypasses it, and a fix for a lost connection.
 import { readFileSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { asObject } from "@todoke/core/base/object";
-import { currentCaller } from "./attempt.ts";
-import { type Gate, intercept } from "./gate.ts";
+import { onSubclassPromise } from "@todoke/core/hooks/promises";
+import { type Attempt, currentCaller } from "./attempt.ts";
+import { type Gate, intercept, type UnsentWrite } from "./gate.ts";
 import { isWrite } from "./sql-text.ts";
 
 /**
@@ -32,6 +33,7 @@ interface Query extends Promise<unknown> {
   readonly strings: readonly string[];
   readonly args: readonly unknown[];
   readonly tagged: boolean;
+  readonly executed: boolean;
   /** The queries of a `batch`. */
   readonly parts?: readonly Query[];
   readonly cursorRows?: number;
@@ -45,6 +47,28 @@ const callWith = (target: unknown, args: readonly unknown[]): unknown =>
 
 const isQuery = (value: unknown): value is Query => value instanceof Promise && "handler" in value;
 
+/** The queries and fragments that were built with a gated `sql`. A write maps to its note in the gate. */
+const gatedQueries = new WeakMap<Query, UnsentWrite | undefined>();
+
+const isWholeWrite = ({ strings }: Query): boolean => isWrite(strings.join("$1"));
+
+/**
+ * postgres.js has no pool to guard. But each of its queries is a promise, so those that the app's
+ * function builds with `db` instead of `tx` can be collected.
+ */
+export function watchOutsideWrites(attempt: Attempt): () => boolean {
+  const built: unknown[] = [];
+  const stop = onSubclassPromise((promise) => {
+    const caller = currentCaller();
+    if (caller?.inApp && caller.attempt === attempt) built.push(promise);
+  });
+  return () => {
+    stop();
+    const sent = built.filter(isQuery).filter((query) => query.executed);
+    return sent.some((query) => !gatedQueries.has(query) && isWrite(buildQueryText(query, [])));
+  };
+}
+
 /**
  * A copy of a transaction's `sql` whose queries pass the gate.
  *
@@ -55,7 +79,7 @@ const isQuery = (value: unknown): value is Query => value instanceof Promise && 
 export function gateSql<Sql extends object>(sql: Sql, gate: Gate, { isLazy = true } = {}): Sql {
   const gateIfQuery = (query: unknown, file?: string): unknown => {
     if (!isQuery(query)) return query;
-    if (isLazy && isWrite(query.strings[0] ?? "")) gate.expectWrite();
+    gatedQueries.set(query, isLazy && isWholeWrite(query) ? gate.expectWrite() : undefined);
     return gateQuery(query, gate, file);
   };
   const gated = Object.assign((...args: unknown[]) => gateIfQuery(callWith(sql, args)), sql);
@@ -108,8 +132,10 @@ function gateQuery(query: Query, gate: Gate, file?: string): Query {
   return query;
 }
 
-/** Joins a query with its fragments, and adds its parameters to `values`. */
-function buildQueryText({ strings, args, tagged }: Query, values: unknown[]): string {
+/** Joins a query that is being sent with its fragments, and adds its parameters to `values`. */
+function buildQueryText(query: Query, values: unknown[]): string {
+  const { strings, args, tagged } = query;
+  gatedQueries.get(query)?.use();
   if (!tagged) for (const value of args) values.push(value);
   const inline = (value: unknown): string => {
     if (isQuery(value)) return buildQueryText(value, values);

@@ -56,6 +56,28 @@ test.each([
   ["with old as (select 1) delete from t", true],
   ["with old as (select 'delete') table old", false],
   ["update set yen = 1", false],
+  ["update skip locked", false],
+  ["delete", false],
+  ['UPDATE "Balances" AS b SET yen = 1', true],
+  ["with old as (select from t for update) table old", false],
 ])("whether %j is a write that must be sent", (text, expected) => {
   expect(isWrite(text)).toBe(expected);
+});
+
+test.each([
+  ["select yen from wallets", "reads"],
+  ["(table wallets)", "reads"],
+  ["select set_config('a.b', $1, true)", ""],
+  ["insert into t values ('select for update') on conflict (id) do update set a = 1", "changes"],
+  ["update t set a = (select max(a) from t)", "reads changes"],
+  [`select "for update", $$ for share $$, e'delete ' from t -- for update`, "reads"],
+  ["select 1 from t FOR NO KEY UPDATE", "reads keepsLevel"],
+  ["select pg_catalog.pg_try_advisory_xact_lock(1)", "reads keepsLevel"],
+  ["select 1; lock table t", "reads keepsLevel"],
+  ["do $$ begin null; end $$", "keepsLevel"],
+  ["set transaction isolation level read committed", "keepsLevel"],
+])("what %j shows about reads and locks", (text, expected) => {
+  const effects = readEffects(text);
+  const names = ["reads", "changes", "keepsLevel"] as const;
+  expect(names.filter((name) => effects[name]).join(" ")).toBe(expected);
 });

@@ -1,21 +1,36 @@
-// Finds in a query's text whether it writes, ends the transaction, or changes session state that
-// would outlast the transaction. It does not see inside stored functions or DO blocks.
+// Finds in a query's text whether it reads, writes, locks, ends the transaction, or changes session
+// state that would outlast the transaction. It does not see inside stored functions or DO blocks.
 
 /** What one query does. It can hold several statements. */
 export interface Effects {
   readonly endsTransaction: boolean;
-  /** How often it says INSERT, UPDATE, DELETE, MERGE or CALL. */
-  readonly writes: number;
+  readonly reads: boolean;
+  /** It can change rows that exist. */
+  readonly changes: boolean;
+  /** It takes a lock, sets the isolation level, or is a DO block, which can do either. */
+  readonly keepsLevel: boolean;
+  /** The names that stand before a parenthesis, without their schemas. */
+  readonly calledNames: readonly string[];
+  /** It names the setting of a timeout, so the app may expect that timeout. */
+  readonly setsTimeout: boolean;
+  readonly resetsAll: boolean;
   /** The settings that it changes for the session. Undefined for a name that cannot be read. */
   readonly settings: readonly (string | undefined)[];
   /** The temporary tables that it creates and that keep their rows, as SQL identifiers. */
   readonly temporaryTables: readonly string[];
 }
 
+/** A call of `set_config` reads no row. */
+const READ = /(^| )(select (?!(pg_catalog\.)?set_config )|table )/;
+const CHANGE = /(^| )(update|delete|merge|call) /;
+const LOCK = /(^| )for (no key |key )?(update|share)( |$)|[ .]pg_(try_)?advisory\w* \(|^lock /;
+const OWN_LEVEL = /^(do |set transaction .*isolation )/;
+
 /** @param values the query's parameters */
 export function readEffects(text: string, values: readonly unknown[] = []): Effects {
   const statements = splitStatements(text);
   const words = statements.flat();
+  const code = statements.map(joinCode);
   // A function that is defined with `BEGIN ATOMIC` has semicolons in its body, and closes with END.
   // That END is not the one that commits.
   const hasBody = words.some((word, index) => word === "begin" && words[index + 1] === "atomic");
@@ -23,16 +38,30 @@ export function readEffects(text: string, values: readonly unknown[] = []): Effe
     endsTransaction: statements.some((statement) =>
       statement[0] === "end" ? !hasBody : endsTransaction(statement),
     ),
-    writes: words.filter((word) => /^(insert|update|delete|merge|call)$/.test(word)).length,
+    reads: code.some((statement) => READ.test(statement)),
+    changes: code.some((statement) => CHANGE.test(statement)),
+    keepsLevel: code.some((statement) => LOCK.test(statement) || OWN_LEVEL.test(statement)),
+    calledNames: words.flatMap((word, index) =>
+      words[index + 1] === "(" && /^["\w\x80-\uffff.]/.test(word) ? withoutSchema(word) : [],
+    ),
+    setsTimeout: [...words, ...values].some(
+      (word) => typeof word === "string" && /^\W?(lock|statement)_timeout\W?$/.test(word),
+    ),
+    resetsAll: code.includes("reset all"),
     settings: [...statements.flatMap(findSetTargets), ...findSetConfigTargets(words, values)],
     temporaryTables: statements.flatMap(findTemporaryTable),
   };
 }
 
-/** Whether the query begins as a write, or is a `WITH` that contains one. */
-export const isWrite = (text: string): boolean =>
-  /^\s*(insert|update(?!\s+set\b)|delete|merge|call|with)\b/i.test(text) &&
-  readEffects(text).writes > 0;
+/**
+ * Whether the query begins as a whole write, or is a `WITH` that contains one. A fragment such as
+ * `update set yen = 1` or `update nowait` is none.
+ */
+export function isWrite(text: string): boolean {
+  if (!/^\s*(insert|update|delete|merge|call|with)\b/i.test(text)) return false;
+  const code = joinCode(splitStatements(text)[0] ?? []);
+  return /(^|[()] )(insert into |update \S.* set |delete from |merge into |call )/.test(code);
+}
 
 type Words = readonly string[];
 
@@ -69,6 +98,13 @@ function findCommentEnd(text: string, start: number): number {
   return text.length;
 }
 
+/** A statement with an empty text in place of each quoted one, so that a pattern finds only its SQL. */
+const joinCode = (words: Words): string =>
+  words.map((word) => (/^(["']|e'|\$(?!\d))./s.test(word) ? "''" : word)).join(" ");
+
+const withoutSchema = (word: string): string =>
+  word.startsWith('"') ? word.slice(1, -1) : word.slice(word.lastIndexOf(".") + 1);
+
 const joinFirstWords = (words: Words): string => `${words.slice(0, 10).join(" ")} `;
 
 const endsTransaction = (words: Words): boolean =>
@@ -76,8 +112,7 @@ const endsTransaction = (words: Words): boolean =>
 
 /**
  * SET has special forms, whose first word is not the name of the setting. An empty list means that
- * the form changes nothing beyond the transaction. `undefined` stands for settings that cannot be
- * named.
+ * the form changes nothing beyond the transaction.
  */
 const SPECIAL_FORMS = new Map<string, Effects["settings"]>([
   ["local", []],
@@ -88,8 +123,8 @@ const SPECIAL_FORMS = new Map<string, Effects["settings"]>([
   ["names", ["client_encoding"]],
   ["xml", ["xmloption"]],
   ["characteristics", ["default_transaction_isolation", "default_transaction_read_only"]],
-  ["authorization", [undefined]],
-  ["all", ["search_path", undefined]],
+  ["authorization", ["session_authorization"]],
+  ["all", ["search_path"]],
 ]);
 
 function findSetTargets(words: Words): Effects["settings"] {

@@ -1,9 +1,10 @@
 import { assertKnownOptions, DefinitionFault } from "@todoke/core/base/errors";
 import type { KnownNames } from "@todoke/core/base/unknown-names";
 import type { BusinessWrite } from "@todoke/core/definition/event";
-import { noteTransactionBuilt, watchAwait } from "@todoke/core/hooks/unused-transactions";
+import { noteTransactionBuilt } from "@todoke/core/hooks/unused-transactions";
 import { currentCaller } from "./attempt.ts";
 import { type Database, ISOLATION_LEVELS, type IsolationLevel } from "./database.ts";
+import { mistakes } from "./messages.ts";
 import { createSqlRecorder, type PostgresWrite } from "./recorder.ts";
 
 /**
@@ -12,8 +13,9 @@ import { createSqlRecorder, type PostgresWrite } from "./recorder.ts";
  *
  * - Use `tx` for every query. Todoke usually cannot notice a query through another pool, and each retry
  *   repeats that query.
- * - Run savepoints one at a time, and catch only the error code that you expect. A trigger with
- *   `EXCEPTION WHEN OTHERS` also catches Todoke's lock timeout, and Todoke cannot see that.
+ * - If it takes any lock, it must also lock each row that it reads and then changes.
+ * - Run savepoints one at a time. A trigger with `EXCEPTION WHEN OTHERS` also catches Todoke's lock
+ *   timeout, and Todoke cannot see that.
  * - Use `SET LOCAL`. Todoke undoes a plain `SET`, but does not see one in a stored function or a `DO`
  *   block. A custom setting that has ended reads as `''`, not as null. Treat both as not set.
  * - If a row may still arrive, throw `NotYet`. Any other error of your own makes a consumer's event a
@@ -30,7 +32,8 @@ export interface TransactionOptions {
   /**
    * After a serialization failure, Todoke runs the function again.
    *
-   * @default the database's `default_transaction_isolation`, usually "read committed"
+   * @default the database's level. If that is "read committed", a function that reads a table and
+   * then changes it without any lock gets "repeatable read".
    */
   readonly isolationLevel?: IsolationLevel | undefined;
 }
@@ -52,7 +55,7 @@ export function createSqlWrite<Result>(
   const caller = currentCaller();
   // The app has called `transaction()` inside the function of another one, which is still running.
   if (caller?.inApp && !caller.attempt.gate.isClosed)
-    caller.attempt.warn({ code: "sql_nested_transaction" });
+    caller.attempt.gate.noteMistake(mistakes.nested);
   const write: PostgresWrite = {
     database,
     writeRows,
@@ -64,7 +67,7 @@ export function createSqlWrite<Result>(
       throw new DefinitionFault("transaction() is not a DynamoDB write. Return it unchanged");
     },
   };
-  // These two calls let Todoke warn if the app awaits the transaction, and never hands it over.
+  // Lets Todoke notice if the app never hands the transaction over.
   noteTransactionBuilt(write);
-  return watchAwait([write] as const);
+  return [write];
 }

@@ -26,7 +26,7 @@ afterAll(() => world?.stop());
 
 const raise = (code: string) => `do $$ begin raise sqlstate '${code}'; end $$`;
 
-describe.each(clients)("$name", ({ name, open, isGuarded, roundTrips }) => {
+describe.each(clients)("$name", ({ open, isGuarded, roundTrips }) => {
   let client: Client;
   beforeAll(async () => {
     client = await open(world.relay.url);
@@ -57,9 +57,7 @@ describe.each(clients)("$name", ({ name, open, isGuarded, roundTrips }) => {
   test("correct code gets no warning", async () => {
     const deliver = consumer((query) => query("set local shop.branch = 'kyoto'"));
     await deliver([marked()]);
-    expect([...deliver.warnings]).toEqual(
-      name.includes("without guardPool") ? ["pool_not_guarded"] : [],
-    );
+    expect([...deliver.warnings]).toEqual([]);
   });
 
   test.runIf(hasRealPostgres)(
@@ -135,6 +133,18 @@ describe.each(clients)("$name", ({ name, open, isGuarded, roundTrips }) => {
     expect(isGuarded ? [100] : [100, 101]).toContain(await world.balance());
   });
 
+  test.runIf(isGuarded)("refuses a function that catches the error of such a query", async () => {
+    const deliver = consumer(async () => {
+      try {
+        await client.outside("update balances set yen = yen + 1 where id = 'taro'");
+      } catch {}
+    });
+    expect(await deliver([marked()])).toMatchObject([
+      { reason: "definition_failed", detail: expect.stringContaining("`db` instead of `tx`") },
+    ]);
+    expect([await world.balance(), await world.receipts()]).toEqual([0, 0]);
+  });
+
   test.each(["40001", "40P01", "55P03", "25006", "57P01"])(
     "retries at once after %s",
     async (code) => {
@@ -201,7 +211,12 @@ const ignore = () => undefined;
 async function runEach(client: Client, ...bodies: Parameters<Client["run"]>[0][]) {
   const deliver = world.consumer(({ yen }) => client.run((...given) => bodies[yen]?.(...given)));
   const outcomes = await deliver(bodies.map((_, yen) => invoice({ yen })));
-  return { results: summarizeOutcomes(outcomes), outcomes, warned: deliver.warnings };
+  return {
+    results: summarizeOutcomes(outcomes),
+    outcomes,
+    warned: deliver.warnings,
+    alerts: deliver.alerts,
+  };
 }
 
 /** A function that sends these statements in order. */
@@ -306,6 +321,23 @@ for (const isPooled of [false, true]) {
       expect(warned).toContain(warning);
     });
 
+    test.each([
+      ["commit", "select 1", true],
+      ["rollback", "select 1 / 0", false],
+    ])(
+      "a promise that fails after the %s gets an alert only if its work is lost",
+      async (_, statement, isLost) => {
+        const late = Promise.withResolvers<void>();
+        const { alerts, warned } = await runEach(client, (query) => {
+          void late.promise.then(() => Promise.reject(new Error("Too late")));
+          return query(statement);
+        });
+        late.resolve();
+        await expect.poll(() => [...warned]).toEqual(["sql_failed_late"]);
+        expect([...alerts]).toEqual(isLost ? ["sql_failed_late"] : []);
+      },
+    );
+
     test("atomic: a function cannot end its transaction, in a script or with a caught error", async () => {
       const { outcomes } = await runEach(
         client,
@@ -368,8 +400,34 @@ for (const isPooled of [false, true]) {
 
     test("RESET ALL does not fail the event, and gets a warning", async () => {
       const { results, warned } = await runEach(client, sends(ADD, "reset all"));
-      expect([results, await world.balance()]).toEqual([["sent"], 1]);
-      expect(warned).toContain("sql_unknown_setting");
+      expect([results, await world.balance(), ...warned]).toEqual([
+        ["sent"],
+        1,
+        "sql_session_state",
+      ]);
+    });
+
+    test("independent of the batch: SET SESSION AUTHORIZATION ends with its event", async () => {
+      const look = note("session_user");
+      await runEach(client, sends("set session authorization clerk", look), sends(look));
+      expect(await notes()).toEqual(["clerk", "postgres"]);
+    });
+
+    test("refuses a session setting with a computed name, which the next event does not see", async () => {
+      const set = (isLocal: boolean) => `select set_config('shop.' || 'till', 'east', ${isLocal})`;
+      const look = note("coalesce(current_setting('shop.till', true), '')");
+      const { outcomes } = await runEach(
+        client,
+        sends(set(false), ADD),
+        sends(look),
+        sends(set(true), look),
+      );
+      expect(outcomes).toMatchObject([
+        { reason: "definition_failed", detail: expect.stringContaining("computed name") },
+        { kind: "sent" },
+        { kind: "sent" },
+      ]);
+      expect([await notes(), await world.balance()]).toEqual([["", "east"], 0]);
     });
 
     test("a statement in finally does not hide the first error", async () => {
@@ -395,22 +453,62 @@ for (const isPooled of [false, true]) {
       ]);
     });
 
-    test("warns of a function that sends nothing, and of a write that is only built", async () => {
-      expect((await runEach(client, ignore)).warned).toContain("sql_no_statement");
-      const { results, warned } = await runEach(client, (query, build) =>
-        query("select 1").then(build),
-      );
-      expect(results).toEqual(["sent"]);
-      // pg sends each query at once.
-      expect(warned).toContain(name === "pg" ? "sql_not_awaited" : "sql_unsent_write");
+    test("a function may send nothing", async () => {
+      const { results, warned } = await runEach(client, ignore);
+      expect([results, ...warned]).toEqual([["sent"]]);
     });
 
-    test("warns of a lock timeout that a savepoint has swallowed", async () => {
-      const { results, warned } = await runEach(client, (query) =>
-        sends("savepoint s", raise("55P03"))(query).catch(() => sends("rollback to s", ADD)(query)),
-      );
+    // pg sends each query at once.
+    test.runIf(name !== "pg")(
+      "refuses a write that is only built, whatever else is sent",
+      async () => {
+        const upsert =
+          "insert into balances values ('taro', 1) on conflict (id) do update set yen = 1";
+        const { outcomes } = await runEach(client, (query, build) => {
+          build();
+          return sends("select from balances for update", upsert)(query);
+        });
+        expect(outcomes).toMatchObject([
+          { reason: "definition_failed", detail: expect.stringContaining("never sent it") },
+        ]);
+        expect([await world.balance(), await world.receipts()]).toEqual([0, 0]);
+      },
+    );
+
+    /** Like a function that takes any error for "already done". */
+    const catching = (query: Query, statement: string) =>
+      sends("savepoint s", statement)(query).catch(() => query("rollback to s"));
+
+    test.each([
+      ["55P03", "sent", 2],
+      ["40001", "sent", 2],
+      ["40P01", "sent", 2],
+      ["57014", "unavailable", 0],
+    ])("a %s that a savepoint has swallowed is not committed", async (code, result, balance) => {
+      const statements = [raise(code)];
+      const { results } = await runEach(client, async (query) => {
+        await catching(query, statements.pop() ?? ADD);
+        await catching(query, "select 1 / 0");
+        await query(ADD);
+      });
+      expect([results, await world.balance()]).toEqual([[result], balance]);
+    });
+
+    test.runIf(hasRealPostgres).each([
+      ["NOWAIT", "select 1", "nowait"],
+      ["its own lock timeout", "set local lock_timeout = 20", ""],
+      ["its own statement timeout", "select set_config('statement_timeout', '500', true)", ""],
+    ])("a function may catch the error of %s", async (_, setting, clause) => {
+      const other = new PgClient(world.postgres.url);
+      await other.connect();
+      onTestFinished(() => other.end());
+      await other.query("begin; select from balances where id = 'hanako' for update");
+      const { results } = await runEach(client, async (query) => {
+        await query(setting);
+        await catching(query, `select from balances where id = 'hanako' for update ${clause}`);
+        await query(ADD);
+      });
       expect([results, await world.balance()]).toEqual([["sent"], 1]);
-      expect(warned).toContain("sql_caught_timeout");
     });
   });
 }
@@ -434,4 +532,13 @@ test("Prisma: nested transactions and field references work without a warning", 
   const deliver = world.consumer(client.addNested);
   expect(await deliver([invoice()])).toEqual([{ kind: "sent" }]);
   expect([await world.balance(), ...deliver.warnings]).toEqual([1]);
+});
+
+test("Prisma: without guardPool, events wait and the function does not run", async () => {
+  const client = await openPrisma(world.postgres.url, false, 2);
+  onTestFinished(client.end);
+  expect(await world.consumer(client.addThroughExtension)([invoice()])).toMatchObject([
+    { why: "unavailable", error: expect.stringContaining("guardPool()") },
+  ]);
+  expect([await world.balance(), await world.receipts()]).toEqual([0, 0]);
 });

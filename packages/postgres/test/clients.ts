@@ -25,7 +25,6 @@ import { database as pgDatabase, transaction as withPg } from "../src/pg.ts";
 import { guardPool } from "../src/pool.ts";
 import { database as postgresDatabase, transaction as withPostgres } from "../src/postgres.ts";
 import type { SqlTransaction, TransactionOptions } from "../src/write.ts";
-import { installPrisma } from "./prisma.ts";
 import type { Invoice } from "./world.ts";
 
 export type Query = (text: string) => Promise<unknown>;
@@ -33,6 +32,8 @@ export type Query = (text: string) => Promise<unknown>;
 export interface Client {
   /** Inserts the invoice, adds it to the balance, and calls `then` in the same transaction. */
   pay(invoice: Invoice, then?: (query: Query) => unknown): SqlTransaction;
+  /** Reads a balance without a lock, waits for `meanwhile`, and writes it back with `yen` less. */
+  charge(id: string, yen: number, meanwhile?: () => unknown): SqlTransaction;
   /** Runs only `body`. Its `build` builds a write and does not await it. */
   run(
     body: (query: Query, build: () => void) => unknown,
@@ -62,6 +63,12 @@ export function openPg(url: string): Client {
           customer,
         ]);
         await then?.((statement) => tx.query(statement));
+      }),
+    charge: (id, yen, meanwhile) =>
+      withPg(pool, async (tx) => {
+        const [row] = (await tx.query("select yen from balances where id = $1", [id])).rows;
+        await meanwhile?.();
+        await tx.query("update balances set yen = $2 where id = $1", [id, row.yen - yen]);
       }),
     run: (body, options) =>
       withPg(
@@ -93,14 +100,20 @@ export function openPg(url: string): Client {
   };
 }
 
-function openPostgres(url: string, connect = postgres): Client {
-  const db = connect(url, options);
+function openPostgres(url: string, prepare = true, connect = postgres): Client {
+  const db = connect(url, { ...options, prepare });
   return {
     pay: ({ id, customer, yen }, then) =>
       withPostgres(db, async (tx) => {
         await tx`insert into invoices values (${id}, ${customer}, ${yen})`;
         await tx`update balances set yen = yen + ${yen} where id = ${customer}`;
         await then?.((statement) => tx.unsafe(statement));
+      }),
+    charge: (id, yen, meanwhile) =>
+      withPostgres(db, async (tx) => {
+        const [row] = await tx`select yen from balances where id = ${id}`;
+        await meanwhile?.();
+        await tx`update balances set yen = ${row?.yen - yen} where id = ${id}`;
       }),
     run: (body, options) =>
       withPostgres(
@@ -153,6 +166,15 @@ function openDrizzle(
           .where(eq(balances.id, customer));
         await then?.((statement) => tx.execute(statement));
       }),
+    charge: (id, yen, meanwhile) =>
+      withDrizzle(db, async (tx) => {
+        const [row] = await tx.select().from(balances).where(eq(balances.id, id));
+        await meanwhile?.();
+        await tx
+          .update(balances)
+          .set({ yen: Number(row?.yen) - yen })
+          .where(eq(balances.id, id));
+      }),
     run: (body, options) =>
       withDrizzle(
         db,
@@ -189,6 +211,17 @@ function openKysely(url: string): Client {
           .execute();
         await then?.((statement) => tx.executeQuery(CompiledQuery.raw(statement)));
       }),
+    charge: (id, yen, meanwhile) =>
+      withKysely(db, async (tx) => {
+        const query = tx.selectFrom("balances").select("yen").where("id", "=", id);
+        const row = await query.executeTakeFirstOrThrow();
+        await meanwhile?.();
+        await tx
+          .updateTable("balances")
+          .set({ yen: row.yen - yen })
+          .where("id", "=", id)
+          .execute();
+      }),
     run: (body, options) =>
       withKysely(
         db,
@@ -215,15 +248,20 @@ interface PrismaClient extends Client {
   addThroughExtension(): SqlTransaction;
   /** Adds 1 in a nested transaction. */
   addNested(): SqlTransaction;
+  /** As `charge`, but in the method of an extension, which can also take a lock. */
+  chargeInExtension(lock: string, meanwhile: () => unknown): SqlTransaction;
 }
 
 export async function openPrisma(url: string, isGuarded: boolean, max = 1): Promise<PrismaClient> {
+  // Only now, because the installer does not load in a bundle.
+  const { installPrisma } = await import("./prisma.ts");
   return (await import(await installPrisma())).open({ connectionString: url, max }, isGuarded);
 }
 
 interface ClientKind {
   readonly name: string;
-  readonly open: (url: string) => Client | Promise<Client>;
+  /** @param prepare the option of postgres.js */
+  readonly open: (url: string, prepare?: boolean) => Client | Promise<Client>;
   /** Whether its pool passes through guardPool(). */
   readonly isGuarded: boolean;
   /** To Postgres, for one event with two writes. */
@@ -242,7 +280,7 @@ export const clients: readonly ClientKind[] = [
   { name: "postgres.js", open: openPostgres, isGuarded: false, roundTrips: 6 },
   {
     name: "postgres.js 3",
-    open: (url) => openPostgres(url, Object(postgres3)),
+    open: (url, prepare) => openPostgres(url, prepare, Object(postgres3)),
     isGuarded: false,
     roundTrips: 6,
   },
@@ -256,10 +294,4 @@ export const clients: readonly ClientKind[] = [
     roundTrips: 8,
   })),
   { name: "Prisma", open: (url) => openPrisma(url, true), isGuarded: true, roundTrips: 5 },
-  {
-    name: "Prisma without guardPool",
-    open: (url) => openPrisma(url, false),
-    isGuarded: false,
-    roundTrips: 6,
-  },
 ];

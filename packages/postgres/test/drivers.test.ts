@@ -7,14 +7,24 @@ import { drizzle as drizzle1OnPg } from "drizzle-orm1/node-postgres";
 import { procedure } from "drizzle-orm1/pg-core";
 import { drizzle as drizzle1OverHttp } from "drizzle-orm1/pg-proxy";
 import { drizzle as drizzle1OnOwnDriver } from "drizzle-orm1/postgres";
-import { Kysely, PostgresDialect } from "kysely";
+import { Kysely, PostgresDialect, type Transaction } from "kysely";
 import { Client, Pool } from "pg";
 import postgres from "postgres";
 import postgres3 from "postgres3";
-import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import {
+  afterAll,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  onTestFinished,
+  test,
+  vi,
+} from "vitest";
 import { transaction as withDrizzle } from "../src/drizzle.ts";
 import { transaction as withKysely } from "../src/kysely.ts";
 import { transaction as withPg } from "../src/pg.ts";
+import { guardPool } from "../src/pool.ts";
 import { transaction as withPostgres } from "../src/postgres.ts";
 import { drizzles } from "./clients.ts";
 import { failureOf, invoice, type SqlWorld, startSqlWorld, summarizeOutcomes } from "./world.ts";
@@ -42,16 +52,57 @@ test.each([
   expect(await world.balance()).toBe(1);
 });
 
-test("Kysely: a write in another schema that is never sent gets a warning", async () => {
-  const db = new Kysely<{ balances: object }>({ dialect: new PostgresDialect({ pool }) });
-  const deliver = world.consumer(() =>
-    withKysely(db, async (tx) => {
-      await tx.selectFrom("balances").selectAll().execute();
-      tx.withSchema("public").deleteFrom("balances");
-    }),
-  );
-  await deliver([invoice()]);
-  expect([...deliver.warnings]).toContain("sql_unsent_write");
+const UNSENT = { reason: "definition_failed", detail: expect.stringContaining("never sent it") };
+const SENT = { kind: "sent" };
+
+describe("Kysely's builders", () => {
+  type Tx = Transaction<{ balances: { id: string; yen: number } }>;
+  const update = (tx: Tx) => tx.updateTable("balances").set({ yen: 1 });
+  const merge = (tx: Tx) =>
+    tx.mergeInto("balances").using("balances as old", "old.id", "balances.id").whenMatched();
+
+  test.each<[string, object, (tx: Tx) => unknown]>([
+    [
+      "an update without execute()",
+      UNSENT,
+      async (tx) => void (await update(tx).where("id", "=", "")),
+    ],
+    ["a delete in another schema", UNSENT, (tx) => tx.withSchema("public").deleteFrom("balances")],
+    ["a merge", UNSENT, (tx) => merge(tx).thenDelete().whenNotMatched().thenDoNothing()],
+    ["a merge that is sent", SENT, (tx) => merge(tx).thenDoNothing().execute()],
+    [
+      "an update that never gets a value",
+      SENT,
+      (tx) => tx.updateTable("balances").where("id", "=", ""),
+    ],
+    ["a write that is only compiled", SENT, (tx) => update(tx).compile()],
+    ["a write that $call sends", SENT, (tx) => update(tx).$call((query) => query.execute())],
+    [
+      "a write that $if changes",
+      SENT,
+      (tx) =>
+        update(tx)
+          .$if(true, (query) => query.returningAll())
+          .execute(),
+    ],
+    [
+      "a write inside WITH",
+      SENT,
+      (tx) =>
+        tx
+          .with("new", () => update(tx).returningAll())
+          .selectFrom("new")
+          .selectAll()
+          .execute(),
+    ],
+  ])("%s", async (_, outcome, writeRows) => {
+    const db = new Kysely<Tx extends Transaction<infer Tables> ? Tables : never>({
+      dialect: new PostgresDialect({ pool: guardPool(pool) }),
+    });
+    expect(await world.consumer(() => withKysely(db, writeRows))([invoice()])).toMatchObject([
+      outcome,
+    ]);
+  });
 });
 
 test("a driver without transactions is explained, and is no outage", async () => {
@@ -74,27 +125,28 @@ test("a driver without transactions is explained, and is no outage", async () =>
   }
 });
 
-test("a client like the Data API's gets a warning, and its SQL errors are no outage", async () => {
-  const execute = (text: string) =>
-    world.postgres.query(text).catch(({ message, detail, code }) => {
-      const error = new Error(`ERROR: ${message}\n  Detail: ${detail}; SQLState: ${code}`);
-      throw Object.assign(error, { name: "DatabaseErrorException" });
-    });
+const UNSUPPORTED = {
+  why: "unavailable",
+  error: expect.stringContaining("does not support this driver"),
+};
+
+test("with a client like the Data API's, events wait and the function does not run", async () => {
+  const execute = (text: string) => world.postgres.query(text);
   const db = {
     $client: { send: execute },
     async transaction(body: (tx: { execute: typeof execute }) => Promise<void>) {
       await execute("begin");
-      await body({ execute }).finally(() => execute("end"));
+      await body({ execute }).then(
+        () => execute("commit"),
+        (error) => execute("rollback").then(() => Promise.reject(error)),
+      );
     },
   };
-  const deliver = world.consumer(() =>
-    withDrizzle(db, (tx) => tx.execute("insert into balances values ('jiro', 1)")),
-  );
-  expect(await deliver([invoice(), invoice()])).toMatchObject([
-    { kind: "sent" },
-    { reason: "business_conflict", detail: expect.not.stringContaining("jiro") },
+  const writeRows = vi.fn();
+  expect(await world.consumer(() => withDrizzle(db, writeRows))([invoice()])).toMatchObject([
+    UNSUPPORTED,
   ]);
-  expect([...deliver.warnings]).toEqual(["unsupported_driver"]);
+  expect([writeRows.mock.calls, await world.receipts()]).toEqual([[], 0]);
 });
 
 describe("a client whose private fields have changed", () => {
@@ -113,14 +165,11 @@ describe("a client whose private fields have changed", () => {
     return world.consumer(() => withDrizzle(db, (tx) => tx.execute(ADD)));
   }
 
-  test.each(["a supported", "an unknown"])(
-    "Drizzle on %s driver works, with a warning",
-    async (kind) => {
-      const deliver = addWithDrizzle(kind === "a supported" ? pool : {});
-      expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
-      expect([await world.balance(), ...deliver.warnings]).toEqual([1, "unsupported_driver"]);
-    },
-  );
+  test("Drizzle on a pool of pg works, with a warning", async () => {
+    const deliver = addWithDrizzle(pool);
+    expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
+    expect([await world.balance(), ...deliver.warnings]).toEqual([1, "unsupported_driver"]);
+  });
 
   test.each([
     ["no executor", undefined],
@@ -143,7 +192,48 @@ describe("a client whose private fields have changed", () => {
   });
 });
 
-describe.each(drizzles)("$name", ({ onPg, core }) => {
+describe.each(drizzles)("$name", ({ onPg, core, orm }) => {
+  type Tx = Parameters<Parameters<ReturnType<typeof onPg>["transaction"]>[0]>[0];
+  const balances = core.pgTable("balances", { id: core.text(), yen: core.integer() });
+  const update = (tx: Pick<Tx, "update">) => tx.update(balances).set({ yen: 1 });
+
+  test.each<[string, object, (tx: Tx) => unknown]>([
+    [
+      "an insert without await",
+      UNSENT,
+      (tx) => void tx.insert(balances).values({ id: "" }).returning(),
+    ],
+    ["plain SQL without await", UNSENT, (tx) => void tx.execute(orm.sql`delete from balances`)],
+    [
+      "one in a nested transaction",
+      UNSENT,
+      (tx) => tx.transaction(async (inner) => void update(inner)),
+    ],
+    [
+      "one after WITH",
+      UNSENT,
+      (tx) => void update(tx.with(tx.$with("old").as(tx.select().from(balances)))),
+    ],
+    ["an insert that never gets values", SENT, (tx) => void tx.insert(balances)],
+    ["a prepared statement that no row needs", SENT, (tx) => void update(tx).prepare("unused")],
+    ["a write whose SQL is only logged", SENT, (tx) => update(tx).toSQL()],
+    ["a builder that execute() sends", SENT, (tx) => tx.execute(update(tx))],
+    ["a list of writes", SENT, (tx) => [update(tx), update(tx)]],
+    [
+      "a write inside WITH",
+      SENT,
+      (tx) => {
+        const changed = tx.$with("changed").as(update(tx).returning());
+        return tx.with(changed).select().from(changed);
+      },
+    ],
+  ])("builders: %s", async (_, outcome, writeRows) => {
+    const db = onPg({ client: pool });
+    expect(await world.consumer(() => withDrizzle(db, writeRows))([invoice()])).toMatchObject([
+      outcome,
+    ]);
+  });
+
   test("tx.rollback() is a rule of the app", async () => {
     const db = onPg({ client: pool });
     const failure = await failureOf(
@@ -176,7 +266,6 @@ describe.each(drizzles)("$name", ({ onPg, core }) => {
         throw problem;
       },
     });
-    const balances = core.pgTable("balances", { id: core.text() });
     const failure = await failureOf(
       withDrizzle(db, (tx) => tx.insert(balances).values({ id: value })),
     );
@@ -194,7 +283,7 @@ describe.each(drizzles)("$name", ({ onPg, core }) => {
       "sent",
       "definition_failed",
     ]);
-    expect([await world.balance(), ...deliver.warnings]).toEqual([1, "sql_outside_transaction"]);
+    expect([await world.balance(), ...deliver.warnings]).toEqual([1]);
   });
 
   test("a single Client works, with a warning", async () => {
@@ -209,7 +298,7 @@ describe.each(drizzles)("$name", ({ onPg, core }) => {
   });
 });
 
-test("Drizzle 1.0: a call of a procedure that is never sent gets a warning", async () => {
+test("Drizzle 1.0: a call of a procedure that is never sent is refused", async () => {
   await world.postgres.query(`create or replace procedure add_one() language sql as $$ ${ADD} $$`);
   const db = drizzle1OnPg({ client: pool });
   const addOne = procedure("add_one", {}, () => undefined);
@@ -219,31 +308,43 @@ test("Drizzle 1.0: a call of a procedure that is never sent gets a warning", asy
       if (note) tx.call(addOne);
     }),
   );
-  await deliver([invoice()]);
-  expect([await world.balance(), ...deliver.warnings]).toEqual([1]);
-  await deliver([invoice({ note: "forgets await" })]);
-  expect([await world.balance(), ...deliver.warnings]).toEqual([2, "sql_unsent_write"]);
+  expect(await deliver([invoice(), invoice({ note: "no await" })])).toMatchObject([SENT, UNSENT]);
+  expect(await world.balance()).toBe(1);
 });
 
-test("Drizzle 1.0 on its own driver works, with a warning", async () => {
+test("with Drizzle 1.0 on its own driver, events wait", async () => {
   const db = drizzle1OnOwnDriver(world.postgres.url);
   onTestFinished(() => db.$client.end());
   const deliver = world.consumer(() => withDrizzle(db, (tx) => tx.execute(ADD)));
-  expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
-  expect([await world.balance(), ...deliver.warnings]).toEqual([1, "unsupported_driver"]);
+  expect(await deliver([invoice()])).toMatchObject([UNSUPPORTED]);
+  expect([await world.balance(), await world.receipts()]).toEqual([0, 0]);
 });
 
-test("Kysely without guardPool works, with a warning", async () => {
-  const dialect = new PostgresDialect({ pool: new Pool({ connectionString: world.postgres.url }) });
-  const db = new Kysely<{ balances: { yen: number } }>({ dialect });
+test("Kysely: an event waits until the pool is guarded", async () => {
+  const own = new Pool({ connectionString: world.postgres.url });
+  const db = new Kysely<{ balances: { yen: number } }>({
+    dialect: new PostgresDialect({ pool: own }),
+  });
   onTestFinished(() => db.destroy());
   const deliver = world.consumer(() =>
-    withKysely(db, (tx) =>
-      tx.withSchema("public").updateTable("balances").set({ yen: 1 }).execute(),
-    ),
+    withKysely(db, (tx) => tx.updateTable("balances").set({ yen: 1 }).execute()),
   );
-  await deliver([invoice()]);
-  expect([await world.balance(), ...deliver.warnings]).toEqual([2, "pool_not_guarded"]);
+  const batch = [invoice()];
+  expect(await deliver(batch)).toMatchObject([
+    { why: "unavailable", error: expect.stringContaining("guardPool()") },
+  ]);
+  expect(await world.balance()).toBe(0);
+  guardPool(own);
+  expect(await deliver(batch)).toEqual([SENT]);
+});
+
+test("pg: after RESET ALL, the next event has the settings that the app sets on connecting", async () => {
+  const own = new Pool({ connectionString: world.postgres.url, max: 1 });
+  own.on("connect", (client) => void client.query("set shop.fee = 7"));
+  onTestFinished(() => own.end());
+  const text = `update balances set yen = yen + current_setting('shop.fee')::int where id = 'taro'; reset all`;
+  await world.consumer(() => withPg(own, (tx) => tx.query(text)))([invoice(), invoice()]);
+  expect(await world.balance()).toBe(14);
 });
 
 test("pg: only a session setting that gets a new value causes a warning", async () => {
@@ -264,11 +365,13 @@ test("pg: queries with callbacks are part of the transaction", async () => {
   expect(await world.balance()).toBe(2);
 });
 
-test("warns of a transaction() inside another", async () => {
+test("refuses a transaction() inside another", async () => {
   const add = () => withPg(pool, (tx) => tx.query(ADD));
   const deliver = world.consumer(() => withPg(pool, (tx) => tx.query(ADD).then(add)));
-  await deliver([invoice()]);
-  expect([await world.balance(), ...deliver.warnings]).toEqual([1, "sql_nested_transaction"]);
+  expect(await deliver([invoice()])).toMatchObject([
+    { reason: "definition_failed", detail: expect.stringContaining("calls transaction() again") },
+  ]);
+  expect([await world.balance(), await world.receipts()]).toEqual([0, 0]);
 });
 
 test("refuses an unknown isolation level", () => {
@@ -294,6 +397,7 @@ describe.each<[number, typeof postgres]>([
       withPostgres(sql, async (tx) => {
         const update = tx`update ${tx("balances")} set ${tx({ yen: 5 })}`;
         await tx`${update} where id = ${"taro"}`;
+        await tx`select from balances for ${tx`update nowait`}`;
         for await (const rows of tx`table balances`.cursor()) expect(rows).toHaveLength(1);
         await tx
           .savepoint((inner) => [inner.unsafe(ADD), inner`select 1 / 0`])
@@ -323,13 +427,45 @@ describe.each<[number, typeof postgres]>([
     },
   );
 
-  test.runIf(hasRealPostgres)("warns of a query through a second connection", async () => {
-    const sql = open();
-    const deliver = world.consumer(() =>
-      withPostgres(sql, (tx) => [tx`select 1`, sql.unsafe(ADD)]),
-    );
-    await deliver([invoice()]);
-    expect([...deliver.warnings]).toEqual(["sql_second_connection"]);
+  describe.runIf(hasRealPostgres)("a second connection", () => {
+    test("a write gets an alert, and is not repeated for another mistake", async () => {
+      const sql = open();
+      const deliver = world.consumer(() =>
+        withPostgres(sql, async (tx) => {
+          await tx`select from balances`;
+          await tx`update balances set yen = 0 where id = 'hanako'`;
+          tx`delete from invoices`;
+          await sql.unsafe(ADD);
+        }),
+      );
+      expect(await deliver([invoice()])).toEqual([SENT]);
+      expect([await world.balance(), ...deliver.alerts]).toEqual([1, "sql_second_connection"]);
+    });
+
+    test.each(drizzles)("$name: a write through db gets an alert", async ({ onPostgres }) => {
+      const db = onPostgres({ client: open() });
+      const deliver = world.consumer(({ note }) =>
+        withDrizzle(db, (tx) => tx.transaction((inner) => (note ? db : inner).execute(ADD))),
+      );
+      await deliver([invoice()]);
+      expect([...deliver.alerts]).toEqual([]);
+      await deliver([invoice({ note: "db" })]);
+      expect([...deliver.alerts]).toEqual(["sql_second_connection"]);
+    });
+
+    test("a read, and a write of other code, get only a warning", async () => {
+      const sql = open();
+      const started = Promise.withResolvers<void>();
+      const otherWork = started.promise.then(() => sql.unsafe(ADD));
+      const deliver = world.consumer(() =>
+        withPostgres(sql, async (tx) => {
+          started.resolve();
+          await Promise.all([tx`select 1`, sql`select 1`, otherWork]);
+        }),
+      );
+      await deliver([invoice()]);
+      expect([[...deliver.warnings], [...deliver.alerts]]).toEqual([["sql_second_connection"], []]);
+    });
   });
 });
 

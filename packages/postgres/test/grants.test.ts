@@ -74,7 +74,10 @@ test.each([
 
 test.each([
   ["row-level security", RLS],
-  ["a policy for another role", `${RLS}; create policy own on todoke_receipts to postgres using (true)`],
+  [
+    "a policy for another role",
+    `${RLS}; create policy own on todoke_receipts to postgres using (true)`,
+  ],
 ])("a table that %s has closed is accepted", async (_, statement) => {
   await world.postgres.query(`grant all on todoke_receipts to anon, authenticated; ${statement}`);
   expect(summarizeOutcomes(await consumer()([invoice()]))).toEqual(["sent"]);

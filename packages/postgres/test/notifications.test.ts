@@ -303,23 +303,10 @@ test("an event that waits because of its own committed rows says so", async () =
   ]);
 });
 
-test("a transaction in load() is refused, and one that changes loaded is reported", async () => {
+test("a transaction in load() is refused", async () => {
   expect(
     summarizeOutcomes(await consumer(defineEvent({ ...base, load: insert }))(randomUUID())),
   ).toEqual(["definition_failed"]);
-  const deliver = consumer(
-    defineEvent({
-      ...base,
-      load: () => ({ id: 0 }),
-      write: (_, { loaded }) =>
-        transaction(pool, async (tx) =>
-          Object.assign(loaded, (await tx.query("select 1 as id")).rows[0]),
-        ),
-      notify: (_, { loaded }) => ({ body: loaded }),
-    }),
-  );
-  await deliver(randomUUID());
-  expect(deliver.warnings).toEqual([expect.stringContaining("use notifyAfter")]);
 });
 
 test("a copy that was recorded and cleaned up since the lookup is a duplicate", async () => {

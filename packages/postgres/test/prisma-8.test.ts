@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { pathToFileURL } from "node:url";
 import { createRegistry, defineEvent, type EventType } from "@todoke/core/definition/event";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
+import { hasRealPostgres } from "@todoke/testing/postgres/server";
 import { createQueueRecord } from "@todoke/testing/queue-record";
 import type { Pool } from "pg";
 import { Resource } from "sst";
@@ -24,6 +25,7 @@ let app: {
   orderPlacedShape: EventShape<z.ZodObject<{ orderId: z.ZodString }>> & { eventId(): string };
   placeOrder(id: string, yen: number): Promise<void>;
   createNested(id: string, then: () => void): SqlTransaction;
+  charge(id: string, yen: number, meanwhile: () => unknown): SqlTransaction;
   readMissing(): SqlTransaction;
   connectMissing(): SqlTransaction;
 };
@@ -108,6 +110,15 @@ test("a nested write commits and rolls back with its event", async () => {
   expect(summarizeOutcomes(outcomes)).toEqual(["definition_failed", "sent"]);
   expect([await idsIn("customers"), await idsIn("bills")]).toEqual([["B", "C-7"], ["B"]]);
   expect([...deliver.warnings]).toEqual([]);
+});
+
+test.runIf(hasRealPostgres)("no lost update: a model is read and then changed", async () => {
+  await world.postgres.query("insert into orders (id, yen) values ('O-1', 0)");
+  const topUps = [1_000, 1_000];
+  const meanwhile = () =>
+    world.postgres.query("update orders set yen = yen + $1 where $1 > 0", [topUps.pop()]);
+  await world.consumer(() => app.charge("O-1", 300, meanwhile))([invoice()]);
+  expect(await world.postgres.query("select yen from orders")).toEqual([{ yen: 1_700 }]);
 });
 
 test("a lost connection is not the event's fault", async () => {

@@ -78,6 +78,12 @@ const files = {
     run(({ Order }) => Order.create({ id: 1, yen: 1 }));
     export const createNested = (id: string, then: () => void) =>
       run(({ Customer }) => Customer.create({ id, invoices: (many) => many.create([{ id, yen: 1 }]) }).then(then));
+    export const charge = (id: string, yen: number, meanwhile: () => unknown) =>
+      run(async ({ Order }) => {
+        const row = await Order.where({ id }).all().firstOrThrow();
+        await meanwhile();
+        await Order.where({ id }).updateFirst({ yen: row.yen - yen });
+      });
     export const readMissing = () => run(({ Customer }) => Customer.where({ id: "none" }).all().firstOrThrow());
     export const connectMissing = () =>
       run(({ Invoice }) => Invoice.create({ id: "I-1", yen: 1, customer: (one) => one.connect({ id: "none" }) }));`,

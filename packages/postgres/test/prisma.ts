@@ -34,13 +34,22 @@ import { Pool, type PoolConfig } from "pg";
 import { guardPool } from "../../packages/postgres/src/pool.ts";
 import type { TransactionOptions } from "../../packages/postgres/src/write.ts";
 import { database, transaction } from "../../packages/postgres/src/prisma.ts";
-import { PrismaClient } from "./generated/client.ts";
+import { Prisma, PrismaClient } from "./generated/client.ts";
 
 export function open(config: PoolConfig, isGuarded: boolean) {
   const adapter = new PrismaPg(isGuarded ? guardPool(new Pool(config)) : config, { disposeExternalPool: true });
   const prisma = new PrismaClient({ adapter });
   const extended = prisma.$extends({
     query: { balances: { update: async ({ args, query }) => (await prisma.$transaction([prisma.invoices.count(), query(args)]))[1] } },
+  });
+  const withMethod = prisma.$extends({
+    model: { balances: { async charge(lock: string, meanwhile: () => unknown) {
+      const model = Prisma.getExtensionContext(this);
+      if (lock) await model.$parent.$queryRawUnsafe(lock);
+      const { yen } = await model.findUniqueOrThrow({ where: { id: "taro" } });
+      await meanwhile();
+      await model.update({ where: { id: "taro" }, data: { yen: yen - 300 } });
+    } } },
   });
   const add = { where: { id: "taro" }, data: { yen: { increment: 1 } } };
   type Query = (text: string) => Promise<unknown>;
@@ -53,6 +62,14 @@ export function open(config: PoolConfig, isGuarded: boolean) {
         await tx.balances.update({ where: { id: customer }, data: { yen: { increment: yen } } });
         await then?.((text) => tx.$executeRawUnsafe(text));
       }),
+    charge: (id: string, yen: number, meanwhile?: () => unknown) =>
+      transaction(prisma, async (tx) => {
+        const row = await tx.balances.findUniqueOrThrow({ where: { id } });
+        await meanwhile?.();
+        await tx.balances.update({ where: { id }, data: { yen: row.yen - yen } });
+      }),
+    chargeInExtension: (lock: string, meanwhile: () => unknown) =>
+      transaction(withMethod, (tx) => tx.balances.charge(lock, meanwhile)),
     run: (body: (query: Query, build: () => void) => unknown, options?: TransactionOptions) =>
       transaction(prisma, (tx) => body((text) => tx.$executeRawUnsafe(text), () => void tx.balances.update(add)), options),
     addThroughExtension: () => transaction(extended, (tx) => tx.balances.update(add)),

@@ -7,6 +7,7 @@ import {
   defineEvent,
   type EventContext,
 } from "@todoke/core/definition/event";
+import { LOST_WORK } from "@todoke/core/diagnostics/warning-table";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { startRelay } from "@todoke/testing/postgres/relay";
@@ -66,7 +67,11 @@ export async function startSqlWorld(options?: WorldOptions) {
       notify: ({ id }) => ({ body: { id } }),
     });
     const warnings = new Set<string>();
-    const warn = (warning: Warning) => warnings.add(warning.code);
+    const alerts = new Set<string>();
+    function warn({ code, isOnlyLogged }: Warning): void {
+      warnings.add(code);
+      if (LOST_WORK.has(code) && !isOnlyLogged) alerts.add(code);
+    }
     const processor = wireConsumer({
       ...aws.host,
       ...inbox,
@@ -89,7 +94,7 @@ export async function startSqlWorld(options?: WorldOptions) {
       );
       return (await processor.process(records, timeLeft)).events.map(({ outcome }) => outcome);
     }
-    return Object.assign(deliver, { processor, warnings });
+    return Object.assign(deliver, { processor, warnings, alerts });
   }
 
   return {

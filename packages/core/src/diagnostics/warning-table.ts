@@ -86,25 +86,12 @@ const retries = {
 };
 
 const postgres = {
+  /** Another transaction has run for this event. Otherwise it is refused. */
   unused_transaction: () =>
     "A transaction() was built but never ran, so it wrote nothing. Return it from write(), or pass it to once()",
   /** See [`load` with Postgres](postgres.md#load-with-postgres). */
   sometimes_sql: () =>
     "write() returns a transaction() for some events and not for others. If that depends on loaded, a delivery after a crash can become a dead letter. Always return it, and decide inside it",
-  /** See [`notifyAfter`](recipes/sql-result.md). */
-  loaded_changed: () =>
-    "The SQL function changes loaded, but the notification does not see that. Return the value from the function, and use notifyAfter",
-  /**
-   * On a [guarded pool](recipes/kysely-and-prisma-7.md). The query throws. It is also a warning, because
-   * the function may catch that error.
-   */
-  sql_outside_transaction: () =>
-    "The function uses `db` instead of `tx`. That query would run outside the transaction. Use `tx` for every query, also in extensions of the client",
-  sql_no_statement: () =>
-    "The SQL function sent no statement through `tx`, and the event counts as applied. If it should write, use `tx` and await each query. With Kysely, also call .execute()",
-  /** An unsent `SELECT` is not noticed. */
-  sql_unsent_write: () =>
-    "The SQL function built a write that it never sent. Await each query. With Kysely, also call .execute()",
   sql_not_awaited: () =>
     "The SQL function returned before its queries had finished. Todoke waited for them, but refuses a query that starts later. Await each query, and use for…of instead of forEach",
   /** The event stays recorded. */
@@ -112,26 +99,20 @@ const postgres = {
     "The SQL function used `tx` after its transaction had ended. The query was refused, so its rows are missing. Await each query",
   sql_failed_late: () =>
     "A promise of the SQL function failed after its transaction had ended. Await each promise",
-  sql_nested_transaction: () =>
-    "The SQL function calls transaction() again. The inner function never runs. Pass `tx` to it instead",
-  /** Only with postgres.js. Other clients need a [guarded pool](recipes/kysely-and-prisma-7.md). */
-  sql_second_connection: () =>
-    "A second connection was used while the SQL function ran. A write through `db` is outside the transaction, so each retry repeats it. Use `tx` for every query",
-  sql_caught_timeout: () =>
-    "The SQL function caught a timeout or a conflict, and committed without that statement. Catch only the error code that you expect",
+  /**
+   * Only with postgres.js. Other clients need a [guarded pool](recipes/kysely-and-prisma-7.md). `cause` is
+   * a mistake that Todoke would otherwise have refused.
+   */
+  sql_second_connection: ({ cause }: Parts<"cause">) =>
+    `A second connection was used while the SQL function ran. A write through \`db\` is outside the transaction, so each retry repeats it. Use \`tx\` for every query. ${cause}`.trim(),
   sql_session_state: () =>
     "The SQL function changes a setting or creates a temporary table for the whole session. Todoke undoes that after each event if it can. Use SET LOCAL and ON COMMIT DROP",
-  /** For `RESET ALL`, and a setting with a computed name. */
-  sql_unknown_setting: () =>
-    "The SQL function changes settings of the session that Todoke cannot restore. Later events can see the change. Use SET LOCAL",
-  /** For Kysely and Prisma. See [`guardPool`](recipes/kysely-and-prisma-7.md). */
-  pool_not_guarded: () =>
-    "The client's pool is not guarded, so a query can write outside the transaction, and each retry repeats it. Wrap the `Pool` in guardPool() before you give it to the client",
+  /** In a consumer. In a subscriber, notifications wait. */
   single_client: () =>
     `Drizzle has a single Client, which cannot reconnect. After a lost connection, events wait until Lambda replaces this instance. ${WORKING_DRIVER}`,
-  /** For example the RDS Data API. */
+  /** On a pool of `pg`. With any other driver, events wait. */
   unsupported_driver: () =>
-    `Todoke does not support this driver or this version of Drizzle, and cannot check its queries or limit their time. ${WORKING_DRIVER}`,
+    "Todoke cannot see the queries of this Drizzle transaction, so it finds no unsent write and prevents no lost update. Pass Drizzle's own database to transaction(), or upgrade Todoke",
   /** No event is affected. A later batch tries again. See [the table's privileges](recipes/sql-result.md). */
   old_notifications_not_deleted: ({ cause }: Parts<"cause">) =>
     `Old rows of todoke_notifications were not deleted. ${cause}`,
@@ -153,7 +134,8 @@ const LOST_WORK_CODES = [
   "late_write",
   "handler_work_failed",
   "sql_late_query",
-  "sql_nested_transaction",
+  "sql_failed_late",
+  "sql_second_connection",
 ] satisfies (keyof typeof WARNING_TEXTS)[];
 
 export type LostWorkCode = (typeof LOST_WORK_CODES)[number];

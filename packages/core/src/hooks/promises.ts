@@ -22,3 +22,17 @@ export function watchPromises<Result>(
     stop();
   }
 }
+
+/**
+ * Calls `listener` for each new promise of a subclass of `Promise`, before its constructor has run.
+ * In Bun it is never called.
+ *
+ * @returns a function that ends this
+ */
+export function onSubclassPromise(listener: (promise: Promise<unknown>) => void): () => void {
+  if (process.versions.bun) return () => undefined;
+  const stop = promiseHooks.onInit((promise) => {
+    if (Object.getPrototypeOf(promise) !== Promise.prototype) listener(promise);
+  });
+  return () => stop();
+}

@@ -42,8 +42,8 @@ export const mistakes = {
   tooManyWrites: (count: number, limit: number) =>
     `once() got ${count} writes, and wrote nothing. The limit is ${limit}. Use send() to split the work into several events`,
   returnedWrites: "The handler returned writes, which are not run. Pass them to once()",
-  awaitedTransaction:
-    "The handler awaited a transaction() and did not pass it to once(), so it wrote nothing. Write await once(transaction(…)), and build a transaction only if you need it",
+  unusedTransaction:
+    "The handler built a transaction() and did not pass it to once(), so it wrote nothing. Write await once(transaction(…)), and build a transaction only if you need it",
   returnedRejection: (count: number, total: number, firstError: string) =>
     `The handler returned the result of Promise.allSettled(), in which ${count} of ${total} calls have failed. Throw to retry, or return nothing to ignore them. The first error: ${firstError}`,
 };

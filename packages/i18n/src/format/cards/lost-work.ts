@@ -21,6 +21,7 @@ const STORED_EFFECTS = {
   step_after_return: "lost",
   handler_returned_writes: "lost",
   transaction_awaited: "lost",
+  sql_nested_transaction: "lost",
 } as const;
 
 const EFFECTS: Readonly<Record<string, Effect>> = {
@@ -28,7 +29,8 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
   late_write: "doubled",
   handler_work_failed: "lost",
   sql_late_query: "lost",
-  sql_nested_transaction: "lost",
+  sql_failed_late: "lost",
+  sql_second_connection: "doubled",
 } satisfies Record<LostWorkCode, Effect>;
 
 export const findLostWorkEffect = ({ reason = "" }: Cause): Effect => EFFECTS[reason] ?? "unknown";

@@ -32,6 +32,10 @@ const buildWarningTexts = ({
     "transaction() を once() に渡さずに await したため、行が書き込まれていません。await once(transaction(…)) と書いてください。",
   sql_late_query:
     "トランザクションの終了後に tx が使われました。クエリは拒否され、行が書き込まれていません。各クエリを await してください。",
+  sql_failed_late:
+    "SQL 関数が開始した Promise が、トランザクションの終了後に失敗しました。各 Promise を await してください。",
+  sql_second_connection:
+    "SQL 関数が別の接続で書き込みました。トランザクションの外なので、再試行のたびに繰り返されます。すべてのクエリに tx を使ってください。",
   sql_nested_transaction:
     "SQL 関数の中で transaction() が呼ばれています。内側の関数は実行されません。代わりに tx を渡してください。",
 });

@@ -1,0 +1,64 @@
+// Asks the server what the app's function has done in its transaction. The server also knows what
+// the text of a query does not show: the tables behind a view or a model of Prisma, and the locks of
+// a trigger or a stored function.
+import type { Query } from "./database.ts";
+import { parseFirstValue, toSqlLiteral } from "./receipts.ts";
+
+export interface LockReport {
+  /** It has read a table without a lock, and has written to that table. */
+  readonly hasWrittenWhatItRead: boolean;
+  /** It has taken a lock, or that cannot be ruled out. */
+  readonly mayHaveLocked: boolean;
+  /** A stored function could catch a serialization failure, and go on without its write. */
+  readonly mayHideConflict: boolean;
+}
+
+const CALL = String.raw`([^\s(."]+)"?\s*\(`;
+const LOCK = String.raw`\mfor\s+(no\s+key\s+|key\s+)?(update|share)\M|\mpg_(try_)?advisory|(;|\mbegin|\mthen|\melse|\mloop|')\s*lock\s+(?!:=)`;
+const CATCH = String.raw`\mexception\s+when\M.*(\mothers\M|serialization_failure|transaction_rollback|'4000[01]')`;
+const CHANGE = String.raw`\mupdate\s+(\S+\s+){1,4}set\M|\mdelete\s+from|\mon\s+conflict|\mmerge\s+into`;
+
+const matchesSource = (pattern: string): string =>
+  `exists (select from sources where source ~* ${toSqlLiteral(pattern)})`;
+
+/**
+ * A plain read holds `AccessShareLock` on its table, a write `RowExclusiveLock`, and a row lock
+ * `RowShareLock`. But the check of a foreign key holds that one too, and a deferred trigger has not
+ * run yet. So the statement also searches the source of each stored function that can have run.
+ *
+ * @param calledNames each name that stands before a parenthesis in the function's queries
+ * @see https://www.postgresql.org/docs/current/explicit-locking.html
+ */
+export async function readLocks(query: Query, calledNames: Iterable<string>): Promise<LockReport> {
+  const calls = [...calledNames].map((name) => `${name}(`).join(" ");
+  const rows = await query(`with recursive held as (
+  select locktype, relation, mode from pg_locks where pid = pg_backend_pid()
+), tables as (
+  select relation, array_agg(mode) as modes from held
+  where (select relkind in ('r', 'p') and relpersistence <> 't' and relnamespace <> 'pg_catalog'::regnamespace
+    and relname not in ('todoke_receipts', 'todoke_notifications') from pg_class where oid = relation)
+  group by relation
+), functions (id) as (
+  select tgfoid from pg_trigger where not tgisinternal
+    and tgrelid = any (array(select relation from tables where 'RowExclusiveLock' = any (modes)))
+  union select unnest(${findCalled(toSqlLiteral(calls))})
+  union select unnest(${findCalled("pg_get_functiondef(id)")}) from functions
+), sources as (
+  select regexp_replace(pg_get_functiondef(id), '--[^\n]*', '', 'g') as source from functions
+)
+select json_build_object(
+  'hasWrittenWhatItRead', exists (select from tables where modes @> '{AccessShareLock, RowExclusiveLock}'),
+  'mayHaveLocked', exists (select from held where locktype = 'advisory') or ${matchesSource(LOCK)}
+    or exists (select from tables where modes && '{ShareLock, ShareRowExclusiveLock, ExclusiveLock, AccessExclusiveLock}'
+      or 'RowShareLock' = any (modes)
+        and not exists (select from pg_constraint where contype = 'f' and relation in (conrelid, confrelid))),
+  'mayHideConflict', ${matchesSource(CATCH)} and ${matchesSource(CHANGE)})::text as report`);
+  return parseFirstValue(rows);
+}
+
+/** @returns an array with the ids of the stored functions whose names are called in this text */
+const findCalled = (text: string): string => `array(
+    select oid from pg_proc where prokind in ('f', 'p') and pronamespace <> 'pg_catalog'::regnamespace
+      and proname = any (array(
+        select unnest(array[called[1], lower(called[1])])::name
+        from regexp_matches(${text}, ${toSqlLiteral(CALL)}, 'g') as called)))`;
