@@ -45,6 +45,9 @@ export type StoredDatabase =
   /** `address` is `HOST:PORT/DATABASE`. */
   | { readonly kind: "named"; readonly address: string };
 
+/** With the hosts of `--database-host`, which also apply to `todoke exec`. */
+type DatabaseFile = StoredDatabase & { readonly allowedHosts?: readonly string[] | undefined };
+
 /**
  * Locks a state folder for this process, replacing a stale lock. Only the current user can read the
  * folder, because events may hold personal data.
@@ -108,7 +111,7 @@ export async function openState(directory: string, fresh: boolean) {
     /** Stores the addresses of what the system runs, for `todoke exec`. */
     rememberSources: (sources: object) => writeFileSync(path(SOURCES), JSON.stringify(sources)),
     /** Call it after the migrations: `todoke exec` runs nothing before. */
-    rememberDatabase: (database: StoredDatabase) =>
+    rememberDatabase: (database: DatabaseFile) =>
       writeFileSync(path(DATABASE), JSON.stringify(database)),
     /** Lets another run use the folder. */
     release: () => rmSync(path(LOCK), { force: true }),
@@ -129,7 +132,7 @@ export function readSources(directory: string): Readonly<Record<string, string>>
 }
 
 /** @returns undefined if no system runs on this state folder, or it is still starting */
-export function readDatabase(directory: string): StoredDatabase | undefined {
+export function readDatabase(directory: string): DatabaseFile | undefined {
   const file = join(directory, DATABASE);
   if (readLockOwner(directory) === undefined || !existsSync(file)) return undefined;
   return JSON.parse(readFileSync(file, "utf8"));

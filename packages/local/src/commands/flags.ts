@@ -1,5 +1,6 @@
 import { parseArgs } from "node:util";
 import { defaultIdentity } from "../base/app.ts";
+import { normalizeHost } from "../base/hosts.ts";
 import { messageOf, UsageError } from "../base/usage-error.ts";
 
 /** @param command what the user types, such as "npm start" */
@@ -32,6 +33,7 @@ Always:
   --no-subscribers        run no subscriber
   --stage NAME            the stage that sst.config.ts and the functions see (default local)
   --migrate COMMAND       first run your Postgres migrations, with DATABASE_URL and the links set
+  --database-host HOST    allow a remote database on this host; can be repeated
   --fifo                  use a FIFO queue and topic
   --fresh                 delete what earlier runs stored
   --state DIR             the folder for tables, queues and logs (default .todoke/state)
@@ -55,6 +57,7 @@ const options = {
   "no-subscribers": { type: "boolean", default: false },
   stage: { type: "string", default: defaultIdentity.stage },
   migrate: { type: "string" },
+  "database-host": { type: "string", multiple: true },
   fifo: { type: "boolean", default: false },
   fresh: { type: "boolean", default: false },
   state: { type: "string", default: ".todoke/state" },
@@ -119,6 +122,7 @@ export function parseFlags(args: readonly string[], command: string) {
     withAttributes: values["with-attributes"],
     rows: values.rows ?? [],
     migrate: values.migrate,
+    databaseHosts: (values["database-host"] ?? []).map(parseDatabaseHost),
     noSubscribers: values["no-subscribers"],
     skipSubscribers: (values["skip-subscribers"] ?? [])
       .flatMap((names) => names.split(/[\s,]+/))
@@ -130,6 +134,15 @@ export function parseFlags(args: readonly string[], command: string) {
     dashboardPort: parseNumber("dashboard-port", 1, 65_535),
     routePort: parseNumber("route-port", 1, 65_535),
   };
+}
+
+function parseDatabaseHost(text: string): string {
+  const host = normalizeHost(text);
+  if (host !== undefined) return host;
+  // The text is not repeated, because it may be a URL with a password.
+  throw new UsageError(
+    "--database-host takes one host name or IP address, such as db.example.com, and no port or URL",
+  );
 }
 
 function parse(args: readonly string[], command: string) {

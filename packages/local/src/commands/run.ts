@@ -172,6 +172,7 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
     engineCacheDirectory: resolve(".todoke/engines"),
     fresh: flags.fresh,
     migrate: flags.migrate,
+    databaseHosts: flags.databaseHosts,
     rows: readRows(flags.rows, app.tables),
     fifo: flags.fifo || app.fifo === true,
     ports: choosePorts(flags),
