@@ -15,12 +15,13 @@ const usage = `Runs your own server or script against the local system of todoke
 
 The command gets every link and secret of sst.config.ts, and the local database.
 Its AWS clients all call the local endpoint, also for S3.
+It gets a remote database only if --database-host of todoke start names the host.
 
 Before the two dashes:
   --state DIR   the folder of the running system (default .todoke/state)
   --help        this text
 
-Exit status: that of the command; 2 if there is no running system, 127 if there is no such command.
+Exit status: that of the command; 2 if Todoke cannot start it, 127 if there is no such command.
 `;
 
 const EXAMPLE = "npx todoke exec -- npm run dev";
@@ -53,7 +54,9 @@ export async function exec(args: readonly string[]): Promise<number> {
   // those files by its own rules.
   const shellVariables = withoutAccount(process.env);
   const stateDirectory = state === undefined ? join(root, ".todoke/state") : resolve(state);
-  const localVariables = await runInFolder(root, () => prepareLocalVariables(root, stateDirectory));
+  const localVariables = await runInFolder(root, () =>
+    prepareLocalVariables(root, stateDirectory, shellVariables),
+  );
   const appFolders = folders.slice(0, folders.indexOf(root) + 1);
   const overrides = createAccountOverrides(
     localVariables.AWS_ENDPOINT_URL ?? "",

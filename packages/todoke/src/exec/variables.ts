@@ -12,6 +12,7 @@ import {
 } from "@todoke/local/base/state";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 import { findDatabaseUrl, withDatabaseUrl } from "@todoke/local/engines/postgres";
+import { describeOwnVariable, refuseRemoteDatabases } from "@todoke/local/engines/remote-databases";
 import { createTables } from "@todoke/local/engines/tables";
 import { stop as stopBundler } from "esbuild";
 import { findLinkedComponents } from "../check/stage.ts";
@@ -29,11 +30,13 @@ const warn = (problem: string) => process.stderr.write(`${problem}\n`);
  * For `todoke exec`: the variables that connect the app's own code to the running system. The state
  * folder has no secrets, and no links that only that code uses, so this runs `sst.config.ts` again.
  *
- * @throws UsageError
+ * @param shellVariables what the command gets besides these variables
+ * @throws UsageError, also if the command would get a remote database that the system does not allow
  */
 export async function prepareLocalVariables(
   root: string,
   stateDirectory: string,
+  shellVariables: NodeJS.ProcessEnv,
 ): Promise<Variables> {
   const database = readDatabase(stateDirectory);
   const systemVariables = database && readEnvironment(stateDirectory);
@@ -98,11 +101,29 @@ export async function prepareLocalVariables(
       { ...JSON.parse(connected.environment[LINK_PREFIX + name] ?? "{}"), type: undefined },
     ]);
   // A name such as Notifications means the app's resource here, and not Todoke's own.
-  return {
+  const variables: Variables = {
     ...systemVariables,
     ...connected.environment,
     ...toLinkVariables(Object.fromEntries(idleComponentLinks)),
   };
+
+  // The .env files and the shell can differ from those that `todoke start` has checked.
+  // DATABASE_URL is first, so that an error names it, and not a link that has a copy of it.
+  const environment: NodeJS.ProcessEnv = {
+    DATABASE_URL: undefined,
+    ...shellVariables,
+    ...variables,
+  };
+  const describeOrigin = (name: string): string =>
+    environment[name] === process.env[name]
+      ? describeOwnVariable(name, configuration.files)
+      : "of sst.config.ts";
+  refuseRemoteDatabases(
+    [{ environment, describeOrigin }],
+    database.allowedHosts ?? [],
+    "todoke start",
+  );
+  return variables;
 }
 
 const isSystemTable = (link: string, system: Variables): boolean =>
