@@ -101,6 +101,12 @@ test("a URL is checked in a link that also has a value of the local database", a
   await expect(provide({ routes: { Api } })).rejects.toThrow("Resource.Db.url of the route Api");
 });
 
+test("an empty DATABASE_URL stands for PGlite, and the other URLs are still checked", async () => {
+  vi.stubEnv("DATABASE_URL", "");
+  vi.stubEnv("DIRECT_URL", REMOTE);
+  await expect(provide({})).rejects.toThrow("db.invalid, from DIRECT_URL");
+});
+
 test("a function's URL is checked even if the app has no transaction()", async () => {
   const providing = provide({ subscribers: { Mail: withSecret } }, { migrates: false });
   await expect(providing).rejects.toThrow("of the subscriber Mail");
