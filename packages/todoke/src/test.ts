@@ -3,7 +3,7 @@
 // gives `Resource` a stand-in for each link that is missing. It also gives the process Lambda's time
 // zone.
 import { Resource } from "sst";
-import { findSecret } from "./configuration/secrets.ts";
+import { findTestSecret } from "./configuration/secrets.ts";
 import { setTimeZone } from "./try/time-zone.ts";
 
 export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";
@@ -47,9 +47,9 @@ const STAGE = "test";
 
 const createStandInLink = (name: string) => ({
   name,
-  // A getter, so that a test without secrets reads no .env file.
+  // A getter, so that only a secret reads .env.test.
   get value() {
-    return findSecret(name, STAGE) ?? name;
+    return findTestSecret(name) ?? name;
   },
   stage: STAGE,
   url: `https://${name.toLowerCase()}.invalid`,

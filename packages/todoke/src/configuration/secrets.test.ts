@@ -1,9 +1,8 @@
-import "../test.ts";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Resource } from "sst";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { findSecret, findTestSecret } from "./secrets.ts";
 
 /** Creates an app, and runs the test in the folder of one of its packages. */
 function enterApp(files: Readonly<Record<string, string>>): string {
@@ -21,26 +20,34 @@ function enterApp(files: Readonly<Record<string, string>>): string {
   return root;
 }
 
-const secretOf = (name: string): unknown => Reflect.get(Resource, name).value;
 const lines = (names: string, value: string) =>
   [...names].map((name) => `SST_SECRET_${name}=${value}\n`).join("");
 
-test("a secret comes from the shell, .env.test, .env.local or .env, or is its name", () => {
-  enterApp({
-    ".env.test": lines("AB", "test"),
-    ".env.local": lines("ABC", "local"),
-    ".env": lines("ABCD", '"two words"'),
-  });
+const FILES = {
+  ".env.test": lines("AB", "test"),
+  ".env.local": lines("ABC", "local"),
+  ".env": lines("ABCD", '"two words"'),
+};
+
+test("a stage's secret comes from the shell, the stage's file, .env.local or .env", () => {
+  enterApp(FILES);
   vi.stubEnv("SST_SECRET_A", "shell");
-  expect([..."ABCDE"].map(secretOf)).toEqual(["shell", "test", "local", "two words", "E"]);
+  const secrets = [..."ABCDE"].map((name) => findSecret(name, "test"));
+  expect(secrets).toEqual(["shell", "test", "local", "two words", undefined]);
 });
 
-test("other variables of the files stay out of the test's environment", () => {
-  enterApp({ ".env": `${lines("A", "a")}SHOP_DATABASE=real\n` });
-  expect([secretOf("A"), process.env.SHOP_DATABASE]).toEqual(["a", undefined]);
+test("a test's secret comes only from the shell or .env.test", () => {
+  enterApp(FILES);
+  vi.stubEnv("SST_SECRET_A", "shell");
+  expect([..."ABCD"].map(findTestSecret)).toEqual(["shell", "test", undefined, undefined]);
+});
+
+test("other variables of the file stay out of the test's environment", () => {
+  enterApp({ ".env.test": `${lines("A", "a")}SHOP_DATABASE=real\n` });
+  expect([findTestSecret("A"), process.env.SHOP_DATABASE]).toEqual(["a", undefined]);
 });
 
 test("a folder with the name .env is skipped", () => {
   mkdirSync(join(enterApp({}), ".env"));
-  expect(secretOf("A")).toBe("A");
+  expect(findSecret("A", "local")).toBeUndefined();
 });

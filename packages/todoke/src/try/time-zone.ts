@@ -1,11 +1,8 @@
 // Gives the app's code the time zone that it has on Lambda. Otherwise `new Date("2030-04-02T09:00")`
 // or `getDate()` can pass a test in Tokyo, and be nine hours off in production.
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { parseEnv } from "node:util";
 import { runInThisContext } from "node:vm";
 import { isMainThread } from "node:worker_threads";
-import { findAppFolder, isEnvFile } from "../configuration/secrets.ts";
+import { readTestVariables } from "../configuration/secrets.ts";
 
 /** Why the process does not have the wanted zone, and what to do. */
 let fault: string | undefined;
@@ -34,10 +31,8 @@ export function checkTimeZone(): void {
 }
 
 function readWantedZone(): string {
-  const file = join(findAppFolder(process.cwd()) ?? process.cwd(), ".env.test");
-  const zone = isEnvFile(file) ? parseEnv(readFileSync(file, "utf8")).TZ : undefined;
   // A name can start with a colon, as Lambda's own `:UTC` does.
-  return zone?.replace(/^:/, "") || "UTC";
+  return readTestVariables().TZ?.replace(/^:/, "") || "UTC";
 }
 
 function findFault(zone: string): string | undefined {
