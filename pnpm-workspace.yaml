@@ -9,6 +9,7 @@ catalog:
   "@aws-sdk/client-cloudwatch-logs": 3.1189.0
   "@aws-sdk/client-dynamodb": 3.1196.0
   "@aws-sdk/client-lambda": 3.1198.0
+  "@aws-sdk/client-s3": 3.1200.0
   "@aws-sdk/client-sns": 3.1183.0
   "@aws-sdk/client-sqs": 3.1196.0
   "@aws-sdk/client-sts": 3.1200.0

@@ -1,9 +1,10 @@
 // `todoke/test`: helpers to test an app's events, subscribers and webhooks without AWS.
 // Import it before the event definitions. They read SST's `Resource` while they load, and this file
 // gives `Resource` a stand-in for each link that is missing. It also gives the process Lambda's time
-// zone.
+// zone, and keeps it away from real AWS accounts.
 import { Resource } from "sst";
 import { findTestSecret } from "./configuration/secrets.ts";
+import { leaveAwsAccount } from "./try/test-account.ts";
 import { setTimeZone } from "./try/time-zone.ts";
 
 export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";
@@ -39,6 +40,7 @@ export {
 } from "./try/try-subscriber.ts";
 
 setTimeZone();
+leaveAwsAccount();
 
 const isLinkName = (name: string | symbol): name is string =>
   typeof name === "string" && !(name in {}) && name !== "then" && name !== "toJSON";

@@ -60,6 +60,10 @@ test("stand-ins", () => expect(Resource.Billing.name).toBe("Billing"));
 
 test("UTC", () => expect(new Date(0).getHours()).toBe(0));
 
+test("a refusing endpoint", async () => {
+  expect(await (await fetch(process.env.AWS_ENDPOINT_URL)).text()).toContain("AwsCallInTest");
+});
+
 test("load, write and a duplicate", async () => {
   const trial = await tryEvent(paid, payload, { rows, deliveries: 2 });
   expect(trial).toMatchObject({ outcome: "duplicate", rows: [{ id: "a", yen: 600 }] });
@@ -154,7 +158,7 @@ test("todoke/test works under bun test, which ends and leaves no process", {
     encoding: "utf8",
     timeout: 150_000,
   });
-  expect(stderr).toMatch(/ 9 pass\n 0 fail/);
+  expect(stderr).toMatch(/ 10 pass\n 0 fail/);
   expect(status).toBe(0);
 
   const pids = readFileSync(join(app, "pids"), "utf8").trim().split("\n").map(Number);

@@ -52,6 +52,15 @@ describe("pnpm add FILE", () => {
         `import "todoke/test"; ${imports}
         test("runs in UTC", () => expect(new Date(0).getHours()).toBe(0));`,
       );
+      writeInto(
+        app,
+        "src/account.test.ts",
+        `import "todoke/test"; ${imports}
+        test("has a refusing endpoint", async () => {
+          expect(process.env.AWS_ACCESS_KEY_ID).toBe("todoke-test");
+          expect(await (await fetch(process.env.AWS_ENDPOINT_URL)).text()).toContain("AwsCallInTest");
+        });`,
+      );
       const output = await run(app, `TZ=Asia/Tokyo ${command}`);
       expect(output).toMatch(/[1-9] passed|pass [1-9]/);
       expect(output).not.toMatch(/warn|did not exit/i);

@@ -19,6 +19,10 @@ test("only the files of core's hooks folder hook into Node", () => {
   });
   const storage = ["node:async_hooks", "new AsyncLocalStorage"];
   expect(Object.fromEntries(found)).toEqual({
+    "core/src/hooks/aws-requests.ts": [
+      "node:diagnostics_channel",
+      'subscribe("http.client.request.created"',
+    ],
     "core/src/hooks/background-errors.ts": [...storage, "process.emit"],
     "core/src/hooks/current-handler.ts": storage,
     "core/src/hooks/current-trial.ts": storage,

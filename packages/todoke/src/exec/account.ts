@@ -1,5 +1,5 @@
 // Keeps the command of `todoke exec` away from real AWS accounts, which the shell or the app's .env
-// files may name.
+// files may name. `todoke/test` shares the overrides for AWS.
 import { existsSync, globSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Variables } from "@todoke/local/base/state";
@@ -43,23 +43,32 @@ export function createAccountOverrides(
   ];
   return {
     ...Object.fromEntries(endpoints.map((name) => [name, endpoint])),
-    // The profile must be empty: with any named profile, the JavaScript SDK ignores the local
-    // system's credentials.
-    AWS_PROFILE: "",
-    AWS_DEFAULT_PROFILE: "",
-    AWS_CONFIG_FILE: configFile,
-    AWS_SESSION_TOKEN: "",
-    AWS_SECURITY_TOKEN: "",
-    AWS_CREDENTIAL_EXPIRATION: "",
-    AWS_EC2_METADATA_DISABLED: "true",
-    AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "false",
-    AWS_USE_FIPS_ENDPOINT: "false",
-    AWS_USE_DUALSTACK_ENDPOINT: "false",
+    ...createAwsOverrides(configFile),
     // SST reads both after the variables of the links.
     SST_RESOURCES_JSON: "{}",
     SST_KEY_FILE: "",
   };
 }
+
+/**
+ * Makes AWS's clients use the keys and the endpoints of the variables, and no profile or session.
+ *
+ * @param configFile replaces `~/.aws/config`
+ */
+export const createAwsOverrides = (configFile: string): Variables => ({
+  // The profile must be empty: with any named profile, the JavaScript SDK ignores the keys of
+  // the variables.
+  AWS_PROFILE: "",
+  AWS_DEFAULT_PROFILE: "",
+  AWS_CONFIG_FILE: configFile,
+  AWS_SESSION_TOKEN: "",
+  AWS_SECURITY_TOKEN: "",
+  AWS_CREDENTIAL_EXPIRATION: "",
+  AWS_EC2_METADATA_DISABLED: "true",
+  AWS_IGNORE_CONFIGURED_ENDPOINT_URLS: "false",
+  AWS_USE_FIPS_ENDPOINT: "false",
+  AWS_USE_DUALSTACK_ENDPOINT: "false",
+});
 
 /**
  * Each of AWS's hundreds of services has a variable `AWS_ENDPOINT_URL_…`. So apart from the four

@@ -34,7 +34,7 @@ const prepared = new WeakSet<object>();
 
 /**
  * @throws TypeError for anything but a list of DynamoDB clients. A client that is not connected
- * would reach the shell's AWS account
+ * would not see the trial's rows
  */
 export function checkClients(clients: unknown): void {
   if (!Array.isArray(clients))

@@ -91,7 +91,7 @@ export interface SubscriberTrial {
 /**
  * Delivers a notification to a subscriber, with its real claim, `remember` and transaction. Each call
  * has its own in-memory DynamoDB, and `send` only collects events. The handler's own calls, such as
- * `fetch`, are not replaced. Nor are its AWS clients, except those in `clients`.
+ * `fetch`, are not replaced. The calls of its AWS clients are refused, except for those in `clients`.
  *
  * @param subscriber the result of `createSubscriber`, or its options
  * @throws TypeError if the subscriber has no handler for the notification's type
