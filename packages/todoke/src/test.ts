@@ -2,8 +2,9 @@
 // Import it before the event definitions. They read SST's `Resource` while they load, and this file
 // gives `Resource` a stand-in for each link that is missing. It also gives the process Lambda's time
 // zone, and keeps it away from real AWS accounts.
+import { unsetSecretAdvice } from "@todoke/core/webhooks/unset-secrets";
 import { Resource } from "sst";
-import { findTestSecret } from "./configuration/secrets.ts";
+import { findTestSecret, secretVariable } from "./configuration/secrets.ts";
 import { leaveAwsAccount } from "./try/test-account.ts";
 import { setTimeZone } from "./try/time-zone.ts";
 
@@ -47,11 +48,19 @@ const isLinkName = (name: string | symbol): name is string =>
 
 const STAGE = "test";
 
+function standInForSecret(name: string): string {
+  unsetSecretAdvice.set(
+    name,
+    `has no value in this test. Put ${secretVariable(name)}=… into .env.test`,
+  );
+  return name;
+}
+
 const createStandInLink = (name: string) => ({
   name,
   // A getter, so that only a secret reads .env.test.
   get value() {
-    return findTestSecret(name) ?? name;
+    return findTestSecret(name) ?? standInForSecret(name);
   },
   stage: STAGE,
   url: `https://${name.toLowerCase()}.invalid`,

@@ -1,5 +1,6 @@
 // Checks the options of a webhook, and turns them into the `Endpoint` with which receive.ts
 // verifies requests.
+
 import { asObject } from "../base/object.ts";
 import {
   findPastingFault,
@@ -12,6 +13,7 @@ import {
   tokenProviders,
   type WebhookProvider,
 } from "./providers.ts";
+import { unsetSecretAdvice } from "./unset-secrets.ts";
 
 export interface EndpointOptions<Missing = undefined> {
   /** The signing secret. While you change it, pass the old one and the new one. */
@@ -161,7 +163,7 @@ export function findSecretAdvice(endpoint: Endpoint): string | undefined {
     const fault = (endpoint.known?.secretFault ?? findPastingFault)(secret);
     const which =
       secrets.length === 1 ? `The ${noun.toLowerCase()}` : `${noun} ${index + 1} of the list`;
-    return fault ? `${which} ${fault}` : [];
+    return fault ? `${which} ${unsetSecretAdvice.get(secret) ?? fault}` : [];
   });
   return faults.join(". ") || undefined;
 }

@@ -214,6 +214,20 @@ test("a Node without BoundSocket gets the advice too", async () => {
   expect(lines).toEqual([refusal("sns")]);
 });
 
+test("a webhook whose secret is only in .env points to .env.test", async () => {
+  const { stdout, stderr } = await run(
+    `
+    import { webhook } from "todoke/send";
+    import { signedRequest } from "todoke/test";
+    const route = webhook("stripe", { secret: Resource.Stripe.value });
+    const response = await route(signedRequest("stripe", { secret: "whsec_real", body: {} }));
+    console.log("status", response.status);`,
+    { files: { ".env": "SST_SECRET_Stripe=whsec_real" } },
+  );
+  expect(stdout).toContain("status 401");
+  expect(stdout + stderr).toContain("Put SST_SECRET_Stripe=… into .env.test");
+});
+
 const VITEST = [
   "node_modules/vitest/vitest.mjs",
   "run",
