@@ -96,14 +96,14 @@ export class Gate {
 
   /** Keeps the transaction open until a query has its response. */
   track(query: Promise<unknown>): void {
-    const running: Promise<unknown> = query
-      .catch((error: unknown) => {
-        const sqlError = findSqlError(error);
-        // After one error, every statement fails with ABORTED. That must not replace the first
-        // error.
-        if (sqlError && sqlError.code !== ABORTED) this.errors.push(sqlError);
-      })
-      .finally(() => this.#running.delete(running));
+    // Not `finally`, which would come after a function that returns the query has ended.
+    const end = () => this.#running.delete(running);
+    const running: Promise<unknown> = query.then(end, (error: unknown) => {
+      const sqlError = findSqlError(error);
+      // After one error, every statement fails with ABORTED. That must not hide the first error.
+      if (sqlError && sqlError.code !== ABORTED) this.errors.push(sqlError);
+      end();
+    });
     this.#running.add(running);
   }
 
