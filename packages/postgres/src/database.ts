@@ -32,6 +32,8 @@ export interface TransactionRequest {
   readonly isolationLevel?: IsolationLevel | undefined;
   /** The level that Todoke has chosen, if the app has chosen none. See isolation.ts. */
   readonly ownLevel?: "repeatable read" | undefined;
+  /** The number of queries in the function's last run, if that was rolled back only for its level. */
+  readonly leastQueries?: number;
   /** Other code of the app can run meanwhile, as the handlers of a subscriber's batch do. */
   readonly runsBesideApp?: boolean | undefined;
   readonly warn?: Warn | undefined;

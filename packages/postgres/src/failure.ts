@@ -26,6 +26,8 @@ type TransactionFailureKind =
       readonly kind: "other-level";
       readonly error: string;
       readonly level: "repeatable read" | undefined;
+      /** How many queries the function has sent. */
+      readonly queryCount: number;
     }
   /** The database accepts no event now. */
   | { readonly kind: "unavailable"; readonly error: string; readonly reconnect?: true }

@@ -71,6 +71,11 @@ export class Gate {
     return write;
   }
 
+  /** After a failure in a savepoint, correct code leaves out the rest of that savepoint's writes. */
+  #forgetUnsentWrites(): void {
+    this.#unsentWrites.clear();
+  }
+
   /** @throws DefinitionFault if the query must not be sent */
   admit(text: string, values?: readonly unknown[]): void {
     if (this.#state === "returned") this.#warn({ code: "sql_not_awaited" });
@@ -85,6 +90,7 @@ export class Gate {
       throw this.#faults.at(-1);
     }
     this.access.note(effects);
+    if (effects.rollsBackToSavepoint) this.#forgetUnsentWrites();
     this.hasResetAll ||= effects.resetsAll;
     this.hasOwnTimeout ||= effects.setsTimeout;
     for (const table of effects.temporaryTables) this.temporaryTables.add(table);
@@ -102,6 +108,7 @@ export class Gate {
       const sqlError = findSqlError(error);
       // After one error, every statement fails with ABORTED. That must not hide the first error.
       if (sqlError && sqlError.code !== ABORTED) this.errors.push(sqlError);
+      this.#forgetUnsentWrites();
       end();
     });
     this.#running.add(running);

@@ -9,6 +9,7 @@
 import type { Query, TransactionRequest } from "./database.ts";
 import type { TransactionFailure } from "./failure.ts";
 import { readLocks } from "./locks.ts";
+import { wrongSetups } from "./messages.ts";
 import type { Effects } from "./sql-text.ts";
 
 /** What the texts of the function's queries show about its reads and locks. */
@@ -17,19 +18,38 @@ export class Access {
   hasChangedAfterRead = false;
   keepsLevel = false;
   readonly calledNames = new Set<string>();
+  queryCount = 0;
   #hasRead = false;
 
-  note({ reads, changes, keepsLevel, calledNames }: Effects): void {
-    this.#hasRead ||= reads;
-    this.hasChangedAfterRead ||= this.#hasRead && changes;
+  note({ steps, keepsLevel, calledNames }: Effects): void {
+    this.queryCount += 1;
+    for (const step of steps) {
+      if (step === "read") this.#hasRead = true;
+      else this.hasChangedAfterRead ||= this.#hasRead;
+    }
     this.keepsLevel ||= keepsLevel;
     for (const name of calledNames) this.calledNames.add(name);
   }
 }
 
-const error = "Postgres needs another isolation level for this function";
-const RAISE: TransactionFailure = { kind: "other-level", error, level: "repeatable read" };
-const LOWER: TransactionFailure = { kind: "other-level", error, level: undefined };
+const repeatAt = (
+  level: TransactionRequest["ownLevel"],
+  { queryCount }: Access,
+): TransactionFailure => ({
+  kind: "other-level",
+  error: "Postgres needs another isolation level for this function",
+  level,
+  queryCount,
+});
+
+const LEVEL_IGNORED: TransactionFailure = { kind: "waiting", error: wrongSetups.levelIgnored };
+
+/** The function may have used up an iterator of its handler. A redelivery runs the handler again. */
+const FEWER_QUERIES: TransactionFailure = {
+  kind: "waiting",
+  error:
+    "Todoke has rolled the function back and run it again, and it sent fewer queries. It runs after the redelivery. It must not change a variable of the handler, such as an iterator",
+};
 
 /**
  * Call it after the function has returned.
@@ -38,18 +58,22 @@ const LOWER: TransactionFailure = { kind: "other-level", error, level: undefined
  * @returns undefined if the transaction may commit
  */
 export async function checkLevel(
-  { ownLevel, isolationLevel }: TransactionRequest,
+  { ownLevel, isolationLevel, leastQueries = 0 }: TransactionRequest,
   level: string,
   access: Access,
   query: Query,
 ): Promise<TransactionFailure | undefined> {
-  if (isolationLevel !== undefined) return undefined;
-  if (access.keepsLevel) return ownLevel && LOWER;
+  if (isolationLevel !== undefined) return level === isolationLevel ? undefined : LEVEL_IGNORED;
+  if (access.queryCount < leastQueries) return FEWER_QUERIES;
+  const ifLocked = ownLevel && repeatAt(undefined, access);
+  if (access.keepsLevel) return ifLocked;
   // The database's default can be stricter than "read committed" and "read uncommitted".
-  if (!ownLevel && !(access.hasChangedAfterRead && level.startsWith("read "))) return undefined;
+  const mayLoseUpdate = access.hasChangedAfterRead && level.startsWith("read ");
+  if (!ownLevel && !mayLoseUpdate) return undefined;
   const report = await readLocks(query, access.calledNames);
-  if (report.mayHaveLocked || report.mayHideConflict) return ownLevel && LOWER;
-  return !ownLevel && report.hasWrittenWhatItRead ? RAISE : undefined;
+  if (report.mayHaveLocked || report.mayHideConflict) return ifLocked;
+  if (!mayLoseUpdate || !report.hasWrittenWhatItRead) return undefined;
+  return ownLevel ? LEVEL_IGNORED : repeatAt("repeatable read", access);
 }
 
 /**
@@ -64,5 +88,5 @@ export function reconsiderFailure(
 ): TransactionFailure {
   const isDoubtful =
     failure.kind === "refused" || (failure.kind === "conflict" && access.keepsLevel);
-  return ownLevel && isDoubtful ? LOWER : failure;
+  return ownLevel && isDoubtful ? repeatAt(undefined, access) : failure;
 }

@@ -18,13 +18,23 @@ const LOCK = String.raw`\mfor\s+(no\s+key\s+|key\s+)?(update|share)\M|\mpg_(try_
 const CATCH = String.raw`\mexception\s+when\M.*(\mothers\M|serialization_failure|transaction_rollback|'4000[01]')`;
 const CHANGE = String.raw`\mupdate\s+(\S+\s+){1,4}set\M|\mdelete\s+from|\mon\s+conflict|\mmerge\s+into`;
 
+/** Comments and the texts of RAISE. Any other text is matched as the first group, and can be dynamic SQL. */
+const PROSE = String.raw`\mraise\s+(?:\w+\s+)?'[^']*'|('[^']*')|--[^\n]*|/\*(?:[^*]|\*+[^*/])*\*+/`;
+
+/** An array with the ids of the stored functions whose names are called in `text`. */
+const CALLED_FUNCTIONS = `array(
+    select oid from pg_proc where prokind in ('f', 'p') and pronamespace <> 'pg_catalog'::regnamespace
+      and proname = any (array(
+        select unnest(array[called[1], lower(called[1])])::name
+        from regexp_matches(text, ${toSqlLiteral(CALL)}, 'g') as called)))`;
+
 const matchesSource = (pattern: string): string =>
   `exists (select from sources where source ~* ${toSqlLiteral(pattern)})`;
 
 /**
  * A plain read holds `AccessShareLock` on its table, a write `RowExclusiveLock`, and a row lock
  * `RowShareLock`. But the check of a foreign key holds that one too, and a deferred trigger has not
- * run yet. So the statement also searches the source of each stored function that can have run.
+ * run yet. So the statement also searches the source of each view and stored function that can have run.
  *
  * @param calledNames each name that stands before a parenthesis in the function's queries
  * @see https://www.postgresql.org/docs/current/explicit-locking.html
@@ -38,13 +48,14 @@ export async function readLocks(query: Query, calledNames: Iterable<string>): Pr
   where (select relkind in ('r', 'p') and relpersistence <> 't' and relnamespace <> 'pg_catalog'::regnamespace
     and relname not in ('todoke_receipts', 'todoke_notifications') from pg_class where oid = relation)
   group by relation
-), functions (id) as (
-  select tgfoid from pg_trigger where not tgisinternal
+), definitions (text) as (
+  select ${toSqlLiteral(calls)}::text collate "default"
+  union select pg_get_viewdef(relation) from held where locktype = 'relation'
+  union select pg_get_functiondef(tgfoid) from pg_trigger where not tgisinternal
     and tgrelid = any (array(select relation from tables where 'RowExclusiveLock' = any (modes)))
-  union select unnest(${findCalled(toSqlLiteral(calls))})
-  union select unnest(${findCalled("pg_get_functiondef(id)")}) from functions
+  union select pg_get_functiondef(unnest(${CALLED_FUNCTIONS})) from definitions
 ), sources as (
-  select regexp_replace(pg_get_functiondef(id), '--[^\n]*', '', 'g') as source from functions
+  select regexp_replace(text, ${toSqlLiteral(PROSE)}, ${toSqlLiteral("\\1 ")}, 'gi') as source from definitions
 )
 select json_build_object(
   'hasWrittenWhatItRead', exists (select from tables where modes @> '{AccessShareLock, RowExclusiveLock}'),
@@ -55,10 +66,3 @@ select json_build_object(
   'mayHideConflict', ${matchesSource(CATCH)} and ${matchesSource(CHANGE)})::text as report`);
   return parseFirstValue(rows);
 }
-
-/** @returns an array with the ids of the stored functions whose names are called in this text */
-const findCalled = (text: string): string => `array(
-    select oid from pg_proc where prokind in ('f', 'p') and pronamespace <> 'pg_catalog'::regnamespace
-      and proname = any (array(
-        select unnest(array[called[1], lower(called[1])])::name
-        from regexp_matches(${text}, ${toSqlLiteral(CALL)}, 'g') as called)))`;

@@ -47,6 +47,8 @@ export const mistakes = {
 export const wrongSetups = {
   poolNotGuarded:
     "The client's pool is not guarded, so a query could write outside the transaction, and each retry would repeat it. Events wait until you pass the client a `Pool` of `pg` that is wrapped in guardPool()",
+  levelIgnored:
+    "The transaction does not have the isolation level that it needs, so it was rolled back. Events wait until your wrapper of the client's transaction method passes on its options",
   singleClient: `Drizzle has a single Client, so the queries of other notifications could join this transaction, and be rolled back with it. Notifications wait. ${WORKING_DRIVER}`,
   unsupportedDriver: `Todoke does not support this driver or this version of Drizzle, and cannot keep its queries inside the transaction. Events wait. ${WORKING_DRIVER}`,
 };

@@ -58,6 +58,7 @@ test.each([
   ["update set yen = 1", false],
   ["update skip locked", false],
   ["delete", false],
+  ["-- monthly\n/* fee */ update t set a = 1", true],
   ['UPDATE "Balances" AS b SET yen = 1', true],
   ["with old as (select from t for update) table old", false],
 ])("whether %j is a write that must be sent", (text, expected) => {
@@ -67,6 +68,9 @@ test.each([
 test.each([
   ["select yen from wallets", "reads"],
   ["(table wallets)", "reads"],
+  ["update t set a = 1; select 1", "changes reads"],
+  ["update t set a = 1 from wallets returning wallets.yen", "changes reads"],
+  ["delete from t returning *", "changes"],
   ["select set_config('a.b', $1, true)", ""],
   ["insert into t values ('select for update') on conflict (id) do update set a = 1", "changes"],
   ["update t set a = (select max(a) from t)", "reads changes"],
@@ -77,7 +81,7 @@ test.each([
   ["do $$ begin null; end $$", "keepsLevel"],
   ["set transaction isolation level read committed", "keepsLevel"],
 ])("what %j shows about reads and locks", (text, expected) => {
-  const effects = readEffects(text);
-  const names = ["reads", "changes", "keepsLevel"] as const;
-  expect(names.filter((name) => effects[name]).join(" ")).toBe(expected);
+  const { steps, keepsLevel } = readEffects(text);
+  const found = [...steps.map((step) => `${step}s`), ...(keepsLevel ? ["keepsLevel"] : [])];
+  expect(found.join(" ")).toBe(expected);
 });

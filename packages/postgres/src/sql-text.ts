@@ -4,15 +4,15 @@
 /** What one query does. It can hold several statements. */
 export interface Effects {
   readonly endsTransaction: boolean;
-  readonly reads: boolean;
-  /** It can change rows that exist. */
-  readonly changes: boolean;
+  /** Its reads, and its changes of rows that exist, in their order. */
+  readonly steps: readonly ("read" | "change")[];
   /** It takes a lock, sets the isolation level, or is a DO block, which can do either. */
   readonly keepsLevel: boolean;
   /** The names that stand before a parenthesis, without their schemas. */
   readonly calledNames: readonly string[];
   /** It names the setting of a timeout, so the app may expect that timeout. */
   readonly setsTimeout: boolean;
+  readonly rollsBackToSavepoint: boolean;
   readonly resetsAll: boolean;
   /** The settings that it changes for the session. Undefined for a name that cannot be read. */
   readonly settings: readonly (string | undefined)[];
@@ -21,10 +21,20 @@ export interface Effects {
 }
 
 /** A call of `set_config` reads no row. */
-const READ = /(^| )(select (?!(pg_catalog\.)?set_config )|table )/;
+const READ = /(^| )select (?!(pg_catalog\.)?set_config )|(^|\( )table /;
 const CHANGE = /(^| )(update|delete|merge|call) /;
 const LOCK = /(^| )for (no key |key )?(update|share)( |$)|[ .]pg_(try_)?advisory\w* \(|^lock /;
 const OWN_LEVEL = /^(do |set transaction .*isolation )/;
+
+/** A change that joins another table can return that table's columns. */
+const JOIN = /(?<!delete|distinct) from | using /;
+
+function listSteps(code: string): Effects["steps"] {
+  const steps: Effects["steps"][number][] = READ.test(code) ? ["read"] : [];
+  if (!CHANGE.test(code)) return steps;
+  const returnsJoined = code.includes(" returning ") && JOIN.test(code);
+  return returnsJoined ? [...steps, "change", "read"] : [...steps, "change"];
+}
 
 /** @param values the query's parameters */
 export function readEffects(text: string, values: readonly unknown[] = []): Effects {
@@ -38,8 +48,7 @@ export function readEffects(text: string, values: readonly unknown[] = []): Effe
     endsTransaction: statements.some((statement) =>
       statement[0] === "end" ? !hasBody : endsTransaction(statement),
     ),
-    reads: code.some((statement) => READ.test(statement)),
-    changes: code.some((statement) => CHANGE.test(statement)),
+    steps: code.flatMap(listSteps),
     keepsLevel: code.some((statement) => LOCK.test(statement) || OWN_LEVEL.test(statement)),
     calledNames: words.flatMap((word, index) =>
       words[index + 1] === "(" && /^["\w\x80-\uffff.]/.test(word) ? withoutSchema(word) : [],
@@ -47,6 +56,7 @@ export function readEffects(text: string, values: readonly unknown[] = []): Effe
     setsTimeout: [...words, ...values].some(
       (word) => typeof word === "string" && /^\W?(lock|statement)_timeout\W?$/.test(word),
     ),
+    rollsBackToSavepoint: code.some((statement) => statement.startsWith("rollback ")),
     resetsAll: code.includes("reset all"),
     settings: [...statements.flatMap(findSetTargets), ...findSetConfigTargets(words, values)],
     temporaryTables: statements.flatMap(findTemporaryTable),
@@ -58,9 +68,11 @@ export function readEffects(text: string, values: readonly unknown[] = []): Effe
  * `update set yen = 1` or `update nowait` is none.
  */
 export function isWrite(text: string): boolean {
-  if (!/^\s*(insert|update|delete|merge|call|with)\b/i.test(text)) return false;
   const code = joinCode(splitStatements(text)[0] ?? []);
-  return /(^|[()] )(insert into |update \S.* set |delete from |merge into |call )/.test(code);
+  return (
+    /^(insert|update|delete|merge|call|with) /.test(code) &&
+    /(^|[()] )(insert into |update (\S+ ){1,8}set |delete from |merge into |call )/.test(code)
+  );
 }
 
 type Words = readonly string[];

@@ -248,6 +248,8 @@ interface PrismaClient extends Client {
   addThroughExtension(): SqlTransaction;
   /** Adds 1 in a nested transaction. */
   addNested(): SqlTransaction;
+  /** Reads a balance in the named way, calls `meanwhile`, and writes the balance back. */
+  readAndWrite(name: string, meanwhile: () => unknown): SqlTransaction;
   /** As `charge`, but in the method of an extension, which can also take a lock. */
   chargeInExtension(lock: string, meanwhile: () => unknown): SqlTransaction;
 }

@@ -218,6 +218,28 @@ describe.each(drizzles)("$name", ({ onPg, core, orm }) => {
     ["a prepared statement that no row needs", SENT, (tx) => void update(tx).prepare("unused")],
     ["a write whose SQL is only logged", SENT, (tx) => update(tx).toSQL()],
     ["a builder that execute() sends", SENT, (tx) => tx.execute(update(tx))],
+    [
+      "the rest of a nested transaction that has failed",
+      SENT,
+      (tx) =>
+        tx
+          .transaction(async (inner) => {
+            const writes = [inner.insert(balances).values({ id: "taro", yen: 0 }), update(inner)];
+            for (const write of writes) await write;
+          })
+          .catch(() => undefined),
+    ],
+    [
+      "the rest of a nested transaction that rolls back",
+      SENT,
+      (tx) =>
+        tx
+          .transaction(async (inner) => {
+            update(inner);
+            inner.rollback();
+          })
+          .catch(() => undefined),
+    ],
     ["a list of writes", SENT, (tx) => [update(tx), update(tx)]],
     [
       "a write inside WITH",

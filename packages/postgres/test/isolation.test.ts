@@ -3,11 +3,13 @@
 import { randomUUID } from "node:crypto";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
-import { handleNotification } from "@todoke/core/subscriber/subscriber";
+import { handleNotification, type NotificationHandler } from "@todoke/core/subscriber/subscriber";
 import { startPgBouncer, usesPgBouncer } from "@todoke/testing/postgres/pgbouncer";
 import { hasRealPostgres } from "@todoke/testing/postgres/server";
+import { drizzle } from "drizzle-orm/node-postgres";
 import { Client as PgClient, Pool, type PoolClient } from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { transaction as withDrizzle } from "../src/drizzle.ts";
 import { transaction } from "../src/pg.ts";
 import type { TransactionOptions } from "../src/write.ts";
 import { clients, openPrisma } from "./clients.ts";
@@ -42,6 +44,19 @@ function topUp(times: number) {
   };
 }
 
+/** One instance, which gets the same notification in each call. */
+function createSubscriber() {
+  const options = { ...world.inbox, name: "fees", component: "shop/Invoices#fees", claimed: true };
+  const recorder = withSql(createRecorder(options), options);
+  const notification = { eventId: randomUUID(), eventType: "invoice.paid", subject: undefined };
+  return (handler: NotificationHandler) =>
+    handleNotification({ ...notification, body: { amounts: [1, 2, 3] } }, handler, () => 30_000, {
+      ...options,
+      recorder,
+      clock: Date.now,
+    });
+}
+
 describe.runIf(hasRealPostgres).each(clients)("$name", ({ open }) => {
   test.for(["on the server", "behind PgBouncer"])(
     "no lost update: a function reads a row and then changes it, %s",
@@ -62,17 +77,8 @@ describe.runIf(hasRealPostgres).each(clients)("$name", ({ open }) => {
     const client = await open(world.postgres.url);
     onTestFinished(client.end);
     const meanwhile = topUp(2);
-    const options = {
-      ...world.inbox,
-      name: "fees",
-      component: "shop/Invoices#fees",
-      claimed: true,
-    };
-    const outcome = await handleNotification(
-      { eventId: randomUUID(), eventType: "invoice.paid", subject: undefined, body: {} },
-      (_, { once }) => once(client.charge("taro", 300, meanwhile)),
-      () => 30_000,
-      { ...options, recorder: withSql(createRecorder(options), options), clock: Date.now },
+    const outcome = await createSubscriber()((_, { once }) =>
+      once(client.charge("taro", 300, meanwhile)),
     );
     expect([outcome, await world.balance()]).toEqual([{ kind: "done" }, 2_000 - 300]);
   });
@@ -94,6 +100,73 @@ test.runIf(hasRealPostgres)(
     expect(runs).toBe(1);
   },
 );
+
+describe("Prisma", () => {
+  async function open() {
+    const client = await openPrisma(world.postgres.url, true);
+    onTestFinished(client.end);
+    return client;
+  }
+
+  test.each([
+    ["an upsert without a change", 2],
+    ["a write that includes its wallet", 2],
+    ["a wrapper that sets the tenant", 2],
+    ["a lock in a fragment", 1],
+    ["the usual upsert", 1],
+    ["a helper with a private field", 1],
+  ])("%s runs %i times", async (name, runCount) => {
+    const client = await open();
+    let runs = 0;
+    const outcomes = await world.consumer(() => client.readAndWrite(name, () => runs++))([
+      invoice(),
+    ]);
+    expect([summarizeOutcomes(outcomes), runs]).toEqual([["sent"], runCount]);
+  });
+});
+
+test.each([undefined, "serializable" as const])(
+  "an event waits if a wrapper drops the level that it needs: %s",
+  async (isolationLevel) => {
+    const db = drizzle({ client: pool });
+    const begin = db.transaction.bind(db);
+    db.transaction = (body) => begin(body);
+    const deliver = world.consumer(() =>
+      withDrizzle(db, (tx) => tx.execute(`${READ}; ${ADD}`), { isolationLevel }),
+    );
+    expect(await deliver([invoice()])).toMatchObject([
+      { why: "unavailable", error: expect.stringContaining("passes on its options") },
+    ]);
+    expect(await world.balance()).toBe(0);
+  },
+);
+
+describe("a subscriber's function that runs again", () => {
+  async function addAll(tx: PoolClient, amounts: Iterable<number>): Promise<void> {
+    await tx.query(READ);
+    for (const yen of amounts) await tx.query(ADD.replace("+ 1", `* 10 + ${yen}`));
+  }
+
+  test("gets the body as it was sent", async () => {
+    const outcome = await createSubscriber()(({ body }, { once }) => {
+      const { amounts } = Object(body);
+      return once(transaction(pool, (tx) => addAll(tx, amounts.reverse().splice(0))));
+    });
+    expect([outcome, await world.balance()]).toEqual([{ kind: "done" }, 321]);
+  });
+
+  test("is not committed if it has used up an iterator of its handler, and succeeds in the redelivery", async () => {
+    const deliver = createSubscriber();
+    const handler: NotificationHandler = ({ body }, { once }) => {
+      const amounts = Object(body).amounts.values();
+      return once(transaction(pool, (tx) => addAll(tx, amounts)));
+    };
+    expect(await deliver(handler)).toMatchObject({
+      error: expect.stringContaining("fewer queries"),
+    });
+    expect([await deliver(handler), await world.balance()]).toEqual([{ kind: "done" }, 123]);
+  });
+});
 
 /** A consumer whose SQL function sends the statements of an invoice's note, and notes each run's level. */
 function createLevelConsumer(options?: TransactionOptions) {
@@ -129,6 +202,11 @@ test.each([
   ["plain statements", "", [READ, ADD]],
   ["an upsert after the read", "", [READ, UPSERT]],
   ["a delete after the read", "", [READ, "delete from balances where id = 'none'"]],
+  [
+    "a read in a join",
+    "",
+    ["update invoices set yen = 1 from balances returning balances.yen", ADD],
+  ],
   ["one statement", "", [`update balances set yen = (${READ}) + 1`]],
   ["a view", "create view own.wallets as table balances", ["select * from own.wallets", ADD]],
   [
@@ -137,7 +215,11 @@ test.each([
     ["select own.look()", ADD],
   ],
   ["the check of a foreign key", "", [CHECK_KEYS, INSERT_CHILD, READ, ADD]],
-  ["a trigger without a lock", defineTrigger("-- not for update\nreturn null"), [READ, ADD]],
+  [
+    "a trigger without a lock",
+    defineTrigger("-- it's for update\n/* for share */ raise debug 'for update'; return null"),
+    [READ, ADD],
+  ],
   [
     "a lock in a function that is not called",
     defineFunction("other", LOCK_PARENT),
@@ -183,6 +265,16 @@ test.each([
       "initially deferred",
     ),
     [READ, ADD],
+  ],
+  [
+    "a row lock in a view, on a table with a foreign key",
+    "create view own.held as select from balances for update",
+    ["table own.held", READ, ADD],
+  ],
+  [
+    "a row lock between two texts that look like comments",
+    defineFunction("hold", `perform '--', '/*'; ${LOCK_PARENT}; perform '*/'`),
+    ["select own.hold()", READ, ADD],
   ],
   [
     "a row lock in a view",

@@ -22,10 +22,12 @@ model invoices {
   id       String @id
   customer String
   yen      Int
+  balance  balances @relation(fields: [customer], references: [id])
 }
 model balances {
   id  String @id
   yen Int
+  invoices invoices[]
 }
 `;
 
@@ -52,6 +54,30 @@ export function open(config: PoolConfig, isGuarded: boolean) {
     } } },
   });
   const add = { where: { id: "taro" }, data: { yen: { increment: 1 } } };
+  const where = { id: "taro" };
+  const create = { ...where, yen: 0 };
+  class Ids { #last = 0; next() { return ++this.#last; } }
+  const withHelpers = prisma.$extends({
+    client: {
+      ids: new Ids(),
+      $transaction: ((body: (tx: object) => Promise<void>, options: object) =>
+        prisma.$transaction(async (tx) => {
+          await tx.$executeRawUnsafe("select set_config('shop.tenant', 'a', true)");
+          return body(tx);
+        }, options)) as typeof prisma.$transaction,
+    },
+  });
+  const withIds = prisma.$extends({ client: { ids: new Ids() } });
+  const reads: Record<string, (tx: Prisma.TransactionClient) => Promise<{ yen: number }>> = {
+    "an upsert without a change": (tx) => tx.balances.upsert({ where, create, update: {} }),
+    "a write that includes its wallet": async (tx) =>
+      (await tx.invoices.create({ data: { id: "1", customer: "taro", yen: 1 }, include: { balance: true } })).balance,
+    "a wrapper that sets the tenant": (tx) => tx.balances.findUniqueOrThrow({ where }),
+    "a lock in a fragment": (tx) =>
+      tx.$queryRaw\`select 1 from balances where id = \${"hanako"} \${Prisma.sql\`for update\`}\`.then(() => tx.balances.findUniqueOrThrow({ where })),
+    "the usual upsert": (tx) => tx.balances.upsert({ where, create, update: add.data }),
+    "a helper with a private field": async (tx) => ({ yen: Object(tx).ids.next() }),
+  };
   type Query = (text: string) => Promise<unknown>;
   // @ts-expect-error: tx has the types of the generated client
   transaction(prisma, (tx) => tx.balances.create({ data: { id: 1, yen: 1 } }));
@@ -67,6 +93,12 @@ export function open(config: PoolConfig, isGuarded: boolean) {
         const row = await tx.balances.findUniqueOrThrow({ where: { id } });
         await meanwhile?.();
         await tx.balances.update({ where: { id }, data: { yen: row.yen - yen } });
+      }),
+    readAndWrite: (name: string, meanwhile: () => unknown) =>
+      transaction(Object(name.includes("wrapper") ? withHelpers : withIds) as typeof prisma, async (tx) => {
+        const row = await reads[name]?.(tx);
+        meanwhile();
+        await tx.balances.update({ where, data: { yen: Number(row?.yen) + 1 } });
       }),
     chargeInExtension: (lock: string, meanwhile: () => unknown) =>
       transaction(withMethod, (tx) => tx.balances.charge(lock, meanwhile)),

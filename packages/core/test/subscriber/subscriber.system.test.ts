@@ -342,13 +342,15 @@ test("a notification whose write is superseded gets its receipt", async () => {
   expect(await deliver("second", late)).toEqual({ kind: "skipped" });
 });
 
-test("once() passes a transaction to Postgres, and says whether it has changed the body", async () => {
-  const changed: unknown[] = [];
+test("once() passes a transaction to Postgres, and restores the body that it has changed, if it can", async () => {
+  const results: unknown[] = [];
   const outcome = await deliver("sql", ({ body }, { once }) => {
+    Object(body).seen = new Set();
     const commitSql = async ([[slot]]: [[PreparedSlot]]) => {
-      changed.push(slot.prepared.sql?.hasChangedInput?.());
       Object(body).used = true;
-      changed.push(slot.prepared.sql?.hasChangedInput?.());
+      results.push(slot.prepared.sql?.restoreInput?.(), Object(body).used);
+      Object(body).seen.add(1);
+      results.push(slot.prepared.sql?.restoreInput?.());
       slot.outcome = createRetry("unavailable", "no server");
     };
     const transaction = {
@@ -359,7 +361,7 @@ test("once() passes a transaction to Postgres, and says whether it has changed t
     return once([transaction]);
   });
   expect(outcome).toEqual({ kind: "given-back", error: expect.stringContaining("no server") });
-  expect(changed).toEqual([false, true]);
+  expect(results).toEqual([true, undefined, false]);
 });
 
 test("GiveUp does not hide an outage of once(), and a later delivery can still succeed", async () => {

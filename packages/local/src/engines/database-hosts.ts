@@ -13,21 +13,32 @@ export interface DatabaseHost {
   readonly path: readonly string[];
 }
 
-/** Migration tools also have `jdbc:postgresql`, `postgresql+psycopg` and `prisma+postgres`. */
-const POSTGRES_SCHEME = /^\s*(jdbc:|\w+\+)?postgres(ql)?(\+\w+)?:\/\//i;
+/** Migration tools also have `jdbc:postgresql`, `postgresql+psycopg` and `prisma+postgres`. pg accepts `pg`. */
+const POSTGRES_SCHEME = /^\s*(jdbc:|\w+\+)?(postgres(ql)?|pg)(\+\w+)?:\/\//i;
 
 /** Clients use these for a URL without a host, and if they get no URL at all. */
 const HOST_VARIABLES = ["PGHOST", "PGHOSTADDR"];
 
 export function findDatabaseHosts(environment: Environment): DatabaseHost[] {
   return Object.entries(environment).flatMap(([name, value = ""]) => {
-    // Node leaves `${DB_HOST}` of a `.env` file as it is, but Prisma and dotenv-expand replace it.
-    const expanded = value.replace(/\$\{(\w+)\}/g, (_, other: string) => environment[other] ?? "");
+    const expanded = expand(value, environment);
     return HOST_VARIABLES.includes(name)
       ? splitHosts(expanded).map((host) => ({ host, path: [name] }))
       : findInValue(parseJsonObject(value) ?? expanded, [name]);
   });
 }
+
+/**
+ * Node leaves `${DB_HOST}`, `${DB_HOST:-localhost}` and `$DB_HOST` of a `.env` file as they are, but
+ * Prisma and dotenv-expand replace them. A plain `$` counts only as the host, because a password can have one.
+ */
+const expand = (value: string, environment: Environment): string =>
+  value
+    .replace(
+      /\$\{(\w+)(?::?-([^}]*))?\}/g,
+      (_, name: string, fallback = "") => environment[name] || fallback,
+    )
+    .replace(/(?<=@)\$(\w+)/g, (text, name: string) => environment[name] ?? text);
 
 /** A link is JSON, and the value of a secret in it can be JSON again. */
 function findInValue(value: unknown, path: readonly string[]): DatabaseHost[] {

@@ -33,6 +33,8 @@ test.each<Environment>([
   { URL: "postgres://me:50%off#1@localhost/shop" },
   { URL: "postgres:///shop", PGHOST: "/tmp,C:\\pg.d,@pg.socket,db", PGHOSTADDR: "" },
   { URL: `postgres://\${DB_HOST}/shop`, DB_HOST: "localhost" },
+  { URL: `postgres://me:sesame@\${DB_HOST:-localhost}:\${DB_PORT:-5432}/shop` },
+  { URL: "postgres://me:se$HOME@$DB_HOST/shop", DB_HOST: "localhost", HOME: "/home/me" },
   { SITE: "https://shop.invalid", NOTE: "Moved to postgres://db.invalid/shop", TEXT: "{ no JSON" },
   { SST_RESOURCE_Mail: '{"host":"smtp.invalid","port":25}' },
 ])("%j is accepted", (environment) => {
@@ -56,6 +58,7 @@ test.each([
   ["postgres://me:sesame@0xc0000201/shop", "192.0.2.1"],
   ["postgres://me:sesame@[2001:DB8:0::1]:5432/shop", "2001:db8::1"],
   ["postgres://me:sesame@[::ffff:192.0.2.1]/shop", "::ffff:c000:201"],
+  ["pg://me:sesame@db.invalid/shop", "db.invalid"],
   ["jdbc:postgresql://db.invalid/shop?password=sesame", "db.invalid"],
   ["postgresql+psycopg://me:sesame@db.invalid/shop", "db.invalid"],
   ["prisma+postgres://db.invalid/?api_key=sesame", "db.invalid"],
