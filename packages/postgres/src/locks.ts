@@ -21,12 +21,18 @@ const CHANGE = String.raw`\mupdate\s+(\S+\s+){1,4}set\M|\mdelete\s+from|\mon\s+c
 /** Comments and the texts of RAISE. Any other text is matched as the first group, and can be dynamic SQL. */
 const PROSE = String.raw`\mraise\s+(?:\w+\s+)?'[^']*'|('[^']*')|--[^\n]*|/\*(?:[^*]|\*+[^*/])*\*+/`;
 
-/** An array with the ids of the stored functions whose names are called in `text`. */
-const CALLED_FUNCTIONS = `array(
-    select oid from pg_proc where prokind in ('f', 'p') and pronamespace <> 'pg_catalog'::regnamespace
+/**
+ * One step of the search: the stored functions that the last step's texts call, and that are new.
+ * Each step is one row, and `limit 1` tells the planner so. With a higher estimate, Postgres would
+ * compile the statement (JIT), which takes 30 times as long as running it.
+ */
+const NEXT_STEP = `select seen || ids, definitions from (select * from search limit 1) as last, lateral (
+    select array_agg(oid) as ids, array_agg(pg_get_functiondef(oid)) as definitions from pg_proc
+    where prokind in ('f', 'p') and pronamespace <> 'pg_catalog'::regnamespace and oid <> all (seen)
       and proname = any (array(
         select unnest(array[called[1], lower(called[1])])::name
-        from regexp_matches(text, ${toSqlLiteral(CALL)}, 'g') as called)))`;
+        from regexp_matches(array_to_string(texts, ' '), ${toSqlLiteral(CALL)}, 'g') as called))
+  ) as found where ids is not null`;
 
 const matchesSource = (pattern: string): string =>
   `exists (select from sources where source ~* ${toSqlLiteral(pattern)})`;
@@ -48,14 +54,15 @@ export async function readLocks(query: Query, calledNames: Iterable<string>): Pr
   where (select relkind in ('r', 'p') and relpersistence <> 't' and relnamespace <> 'pg_catalog'::regnamespace
     and relname not in ('todoke_receipts', 'todoke_notifications') from pg_class where oid = relation)
   group by relation
-), definitions (text) as (
-  select ${toSqlLiteral(calls)}::text collate "default"
-  union select pg_get_viewdef(relation) from held where locktype = 'relation'
-  union select pg_get_functiondef(tgfoid) from pg_trigger where not tgisinternal
-    and tgrelid = any (array(select relation from tables where 'RowExclusiveLock' = any (modes)))
-  union select pg_get_functiondef(unnest(${CALLED_FUNCTIONS})) from definitions
+), search (seen, texts) as (
+  select '{}'::oid[], array(
+    select ${toSqlLiteral(calls)}::text collate "default"
+    union select pg_get_viewdef(relation) from held where locktype = 'relation'
+    union select pg_get_functiondef(tgfoid) from pg_trigger where not tgisinternal
+      and tgrelid = any (array(select relation from tables where 'RowExclusiveLock' = any (modes))))
+  union all ${NEXT_STEP}
 ), sources as (
-  select regexp_replace(text, ${toSqlLiteral(PROSE)}, ${toSqlLiteral("\\1 ")}, 'gi') as source from definitions
+  select regexp_replace(unnest(texts), ${toSqlLiteral(PROSE)}, ${toSqlLiteral("\\1 ")}, 'gi') as source from search
 )
 select json_build_object(
   'hasWrittenWhatItRead', exists (select from tables where modes @> '{AccessShareLock, RowExclusiveLock}'),

@@ -10,6 +10,7 @@ import { drizzle } from "drizzle-orm/node-postgres";
 import { Client as PgClient, Pool, type PoolClient } from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { transaction as withDrizzle } from "../src/drizzle.ts";
+import { readLocks } from "../src/locks.ts";
 import { transaction } from "../src/pg.ts";
 import type { TransactionOptions } from "../src/write.ts";
 import { clients, openPrisma } from "./clients.ts";
@@ -322,6 +323,15 @@ test("the app's level wins, and so does a stricter one of the database", async (
   await pool.query("set default_transaction_isolation = serializable");
   onTestFinished(async () => void (await pool.query("reset default_transaction_isolation")));
   expect(await createLevelConsumer()(READ, ADD)).toBe("serializable sent");
+});
+
+test("the planner's cost of the question for locks is far below that at which Postgres compiles it", async () => {
+  await readLocks(async (text) => {
+    const [row] = await world.postgres.query(`explain (format json) ${text}`);
+    const [limit] = await world.postgres.query("show jit_above_cost");
+    expect(Object(row)["QUERY PLAN"][0].Plan["Total Cost"]).toBeLessThan(Number(limit?.jit_above_cost) / 10);
+    return world.postgres.query(text);
+  }, ["any"]);
 });
 
 test("a refusal at Todoke's level counts only if it happens again at the database's", async () => {
