@@ -21,6 +21,7 @@ export interface Attempt {
    * does not roll back for reasons of its own: the next run would repeat the write.
    */
   hasWrittenOutside?: boolean;
+  outsideQueries?: OutsideQueries | undefined;
   /** The `pg` pool of the attempt's connection, if that pool has passed through `guardPool`. */
   pool?: object;
   /**
@@ -30,6 +31,14 @@ export interface Attempt {
   phase: "begin" | "write" | "commit" | "ended";
   /** Set only with such a pool: `guardPool` lets Todoke watch the connection. */
   connection?: ObservedConnection;
+}
+
+/** The queries that the app's function sends through `db`, with a client that has no pool to guard. */
+export interface OutsideQueries {
+  /** Cancels those that still wait for a connection. */
+  cancelWaiting(): void;
+  /** Ends the watch. @returns the texts of the others */
+  end(): readonly string[];
 }
 
 /** What the server has sent on the transaction's connection. */

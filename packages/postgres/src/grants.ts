@@ -33,7 +33,7 @@ export const HAS_OPEN_TABLE = `exists (select ${OPEN_TABLES})`;
 
 /** A public role can also have its privileges from PUBLIC, whose id is 0, or from a role that it is in. */
 export const FIND_REVOKES = `select coalesce(json_agg(statement order by statement), '[]')::text as found from (
-  select format('revoke all on %s from %s;', name, string_agg(distinct grantee, ', ' order by grantee)) as statement
+  select format('revoke all on %s from %s', name, string_agg(distinct grantee, ', ' order by grantee)) as statement
   from (
     select regexp_replace((pg_identify_object('pg_class'::regclass, pg_class.oid, 0)).identity, '^public[.]', '') as name,
       relacl, public_role
@@ -48,4 +48,4 @@ export const FIND_REVOKES = `select coalesce(json_agg(statement order by stateme
 /** @param revokes the result of {@link FIND_REVOKES} */
 export const describeOpenTables = (revokes: readonly string[]): string =>
   "A table of Todoke is open to anon or authenticated, the roles of a public API, so events wait in the queue. " +
-  `As its owner, run: ${revokes.join(" ")}`;
+  `As its owner, run: ${revokes.join("; ")}`;

@@ -16,6 +16,9 @@ import type { Effects } from "./sql-text.ts";
 export class Access {
   /** Only the server knows whether the change is to a table that was read. */
   hasChangedAfterRead = false;
+  hasChanged = false;
+  /** It has read through another connection, whose tables the server does not report. */
+  hasReadOutside = false;
   keepsLevel = false;
   readonly calledNames = new Set<string>();
   queryCount = 0;
@@ -27,6 +30,7 @@ export class Access {
       if (step === "read") this.#hasRead = true;
       else this.hasChangedAfterRead ||= this.#hasRead;
     }
+    this.hasChanged ||= steps.includes("change");
     this.keepsLevel ||= keepsLevel;
     for (const name of calledNames) this.calledNames.add(name);
   }
@@ -67,12 +71,14 @@ export async function checkLevel(
   if (access.queryCount < leastQueries) return FEWER_QUERIES;
   const ifLocked = ownLevel && repeatAt(undefined, access);
   if (access.keepsLevel) return ifLocked;
+  const usesOutsideRead = access.hasReadOutside && access.hasChanged;
   // The database's default can be stricter than "read committed" and "read uncommitted".
-  const mayLoseUpdate = access.hasChangedAfterRead && level.startsWith("read ");
+  const mayLoseUpdate =
+    (access.hasChangedAfterRead || usesOutsideRead) && level.startsWith("read ");
   if (!ownLevel && !mayLoseUpdate) return undefined;
   const report = await readLocks(query, access.calledNames);
   if (report.mayHaveLocked || report.mayHideConflict) return ifLocked;
-  if (!mayLoseUpdate || !report.hasWrittenWhatItRead) return undefined;
+  if (!mayLoseUpdate || !(report.hasWrittenWhatItRead || usesOutsideRead)) return undefined;
   return ownLevel ? LEVEL_IGNORED : repeatAt("repeatable read", access);
 }
 

@@ -1,10 +1,10 @@
 // What `todoke/postgres` and Drizzle on postgres.js have in common: the gate for their queries, the
-// watch for a write that bypasses it, and a fix for a lost connection.
+// watch for a query that bypasses it, and a fix for a lost connection.
 import { readFileSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { asObject } from "@todoke/core/base/object";
 import { onSubclassPromise } from "@todoke/core/hooks/promises";
-import { type Attempt, currentCaller } from "./attempt.ts";
+import { type Attempt, currentCaller, type OutsideQueries } from "./attempt.ts";
 import { type Gate, intercept, type UnsentWrite } from "./gate.ts";
 import { isWrite } from "./sql-text.ts";
 
@@ -34,11 +34,14 @@ interface Query extends Promise<unknown> {
   readonly args: readonly unknown[];
   readonly tagged: boolean;
   readonly executed: boolean;
+  /** Null until the query has a connection. */
+  readonly state: object | null;
   /** The queries of a `batch`. */
   readonly parts?: readonly Query[];
   readonly cursorRows?: number;
   handler(query: Query): void;
   reject(error: unknown): void;
+  cancel(): void;
 }
 
 /** For `sql` and the body of a savepoint, which the types of postgres.js require to be functions. */
@@ -56,16 +59,25 @@ const isWholeWrite = ({ strings }: Query): boolean => isWrite(strings.join("$1")
  * postgres.js has no pool to guard. But each of its queries is a promise, so those that the app's
  * function builds with `db` instead of `tx` can be collected.
  */
-export function watchOutsideWrites(attempt: Attempt): () => boolean {
-  const built: unknown[] = [];
+export function watchOutsideQueries(attempt: Attempt): OutsideQueries {
+  const built = new Set<unknown>();
   const stop = onSubclassPromise((promise) => {
     const caller = currentCaller();
-    if (caller?.inApp && caller.attempt === attempt) built.push(promise);
+    if (caller?.inApp && caller.attempt === attempt) built.add(promise);
   });
-  return () => {
-    stop();
-    const sent = built.filter(isQuery).filter((query) => query.executed);
-    return sent.some((query) => !gatedQueries.has(query) && isWrite(buildQueryText(query, [])));
+  const listStarted = () =>
+    [...built].filter(isQuery).filter((query) => query.executed && !gatedQueries.has(query));
+  return {
+    cancelWaiting() {
+      for (const query of listStarted().filter(({ state }) => !state)) {
+        built.delete(query);
+        query.cancel();
+      }
+    },
+    end() {
+      stop();
+      return listStarted().map((query) => buildQueryText(query, []));
+    },
   };
 }
 

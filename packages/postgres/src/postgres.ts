@@ -4,7 +4,7 @@ import { createSenderDatabase, type SenderDatabase } from "./commits.ts";
 import { getOrCreateDatabase } from "./connect.ts";
 import type { Database } from "./database.ts";
 import { mistakes } from "./messages.ts";
-import { gateSql, stopAfterDisconnect, watchOutsideWrites } from "./postgres-js.ts";
+import { gateSql, stopAfterDisconnect, watchOutsideQueries } from "./postgres-js.ts";
 import { createSqlWrite, type SqlTransaction, type TransactionOptions } from "./write.ts";
 
 /**
@@ -45,7 +45,7 @@ function adaptPostgresJs<Types extends Record<string, unknown>>(sql: Sql<Types>)
     query: (tx, text) => tx.unsafe(text),
     gate: gateSql,
     needsOwnCommit: true,
-    watchOutsideWrites,
+    watchOutsideQueries,
     port: sql.options.port[0],
   });
 }

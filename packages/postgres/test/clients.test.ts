@@ -130,7 +130,8 @@ describe.each(clients)("$name", ({ open, isGuarded, roundTrips }) => {
       { reason: "definition_failed", detail: expect.stringContaining("`db` instead of `tx`") },
       { kind: "sent" },
     ]);
-    expect(isGuarded ? [100] : [100, 101]).toContain(await world.balance());
+    await client.outside("select 1");
+    expect([await world.balance(), ...deliver.alerts]).toEqual([100]);
   });
 
   test.runIf(isGuarded)("refuses a function that catches the error of such a query", async () => {

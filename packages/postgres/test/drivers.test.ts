@@ -475,6 +475,19 @@ describe.each<[number, typeof postgres]>([
       expect([...deliver.alerts]).toEqual(["sql_second_connection"]);
     });
 
+    test("a read through db loses no update", async () => {
+      const sql = open();
+      const topUps = [ADD, ADD];
+      const deliver = world.consumer(() =>
+        withPostgres(sql, async (tx) => {
+          const [row] = await sql`select yen from balances where id = 'taro'`;
+          await world.postgres.query(topUps.pop() ?? "select 1");
+          await tx`update balances set yen = ${row?.yen + 100} where id = 'taro'`;
+        }),
+      );
+      expect([await deliver([invoice()]), await world.balance()]).toEqual([[SENT], 102]);
+    });
+
     test("a read, and a write of other code, get only a warning", async () => {
       const sql = open();
       const started = Promise.withResolvers<void>();

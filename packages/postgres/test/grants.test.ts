@@ -40,24 +40,24 @@ test("closed tables: `todoke sql` revokes the default privileges of both public 
 test.each([
   [
     `grant all on ${TABLES} to anon, authenticated`,
-    "revoke all on todoke_notifications from anon, authenticated; revoke all on todoke_receipts from anon, authenticated;",
+    "revoke all on todoke_notifications from anon, authenticated; revoke all on todoke_receipts from anon, authenticated",
   ],
-  ["grant delete on todoke_receipts to anon", "revoke all on todoke_receipts from anon;"],
+  ["grant delete on todoke_receipts to anon", "revoke all on todoke_receipts from anon"],
   [
     "grant select (notification) on todoke_notifications to authenticated",
-    "revoke all on todoke_notifications from authenticated;",
+    "revoke all on todoke_notifications from authenticated",
   ],
   [
     "grant select on todoke_receipts to public",
-    "revoke all on todoke_receipts from anon, authenticated, public;",
+    "revoke all on todoke_receipts from anon, authenticated, public",
   ],
   [
     "grant insert on todoke_receipts to visitors",
-    "revoke all on todoke_receipts from anon, visitors;",
+    "revoke all on todoke_receipts from anon, visitors",
   ],
   [
     `grant all on todoke_receipts to anon; ${RLS}; create policy everyone on todoke_receipts using (true)`,
-    "revoke all on todoke_receipts from anon;",
+    "revoke all on todoke_receipts from anon",
   ],
 ])("events wait after %j, until the printed statement has run", async (grant, revoke) => {
   await world.postgres.query(grant);
@@ -94,6 +94,6 @@ test("a table in a private schema is closed, and the error names the schema once
   await client.outside("reset search_path");
   expect([...closed, ...open]).toMatchObject([
     { kind: "sent" },
-    { error: expect.stringContaining('revoke all on "Private".todoke_receipts from anon;') },
+    { error: expect.stringContaining('revoke all on "Private".todoke_receipts from anon') },
   ]);
 });

@@ -326,12 +326,17 @@ test("the app's level wins, and so does a stricter one of the database", async (
 });
 
 test("the planner's cost of the question for locks is far below that at which Postgres compiles it", async () => {
-  await readLocks(async (text) => {
-    const [row] = await world.postgres.query(`explain (format json) ${text}`);
-    const [limit] = await world.postgres.query("show jit_above_cost");
-    expect(Object(row)["QUERY PLAN"][0].Plan["Total Cost"]).toBeLessThan(Number(limit?.jit_above_cost) / 10);
-    return world.postgres.query(text);
-  }, ["any"]);
+  await readLocks(
+    async (text) => {
+      const [row] = await world.postgres.query(`explain (format json) ${text}`);
+      const [limit] = await world.postgres.query("show jit_above_cost");
+      expect(Object(row)["QUERY PLAN"][0].Plan["Total Cost"]).toBeLessThan(
+        Number(limit?.jit_above_cost) / 10,
+      );
+      return world.postgres.query(text);
+    },
+    ["any"],
+  );
 });
 
 test("a refusal at Todoke's level counts only if it happens again at the database's", async () => {

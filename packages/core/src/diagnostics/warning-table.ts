@@ -104,7 +104,7 @@ const postgres = {
    * a mistake that Todoke would otherwise have refused.
    */
   sql_second_connection: ({ cause }: Parts<"cause">) =>
-    `A second connection was used while the SQL function ran. A write through \`db\` is outside the transaction, so each retry repeats it. Use \`tx\` for every query. ${cause}`.trim(),
+    `A second connection was used while the SQL function ran. A write through \`db\` is outside the transaction, so each retry repeats it, and Todoke cannot prevent a lost update in that function. Use \`tx\` for every query. ${cause}`.trim(),
   sql_session_state: () =>
     "The SQL function changes a setting or creates a temporary table for the whole session. Todoke undoes that after each event if it can. Use SET LOCAL and ON COMMIT DROP",
   /** In a consumer. In a subscriber, notifications wait. */

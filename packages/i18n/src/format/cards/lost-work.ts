@@ -30,7 +30,7 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
   handler_work_failed: "lost",
   sql_late_query: "lost",
   sql_failed_late: "lost",
-  sql_second_connection: "doubled",
+  sql_second_connection: "unknown",
 } satisfies Record<LostWorkCode, Effect>;
 
 export const findLostWorkEffect = ({ reason = "" }: Cause): Effect => EFFECTS[reason] ?? "unknown";

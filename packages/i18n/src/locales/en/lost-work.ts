@@ -1,6 +1,6 @@
 import type { Cause } from "@todoke/operations/contract";
 
-/** `unknown`: a later version has stored the warning. */
+/** `unknown`: it can be either, or a later version has stored the warning. */
 const effects = { lost: "lost", doubled: "doubled", unknown: "lost or doubled" };
 export type Effect = keyof typeof effects;
 

@@ -35,7 +35,7 @@ const buildWarningTexts = ({
   sql_failed_late:
     "SQL 関数が開始した Promise が、トランザクションの終了後に失敗しました。各 Promise を await してください。",
   sql_second_connection:
-    "SQL 関数が別の接続で書き込みました。トランザクションの外なので、再試行のたびに繰り返されます。すべてのクエリに tx を使ってください。",
+    "SQL 関数が別の接続で書き込みました。トランザクションの外なので、再試行のたびに繰り返されます。この関数では更新の消失も防げません。すべてのクエリに tx を使ってください。",
   sql_nested_transaction:
     "SQL 関数の中で transaction() が呼ばれています。内側の関数は実行されません。代わりに tx を渡してください。",
 });
