@@ -17,10 +17,10 @@ export interface Attempt {
   /** The app's function waited for a second connection, so Todoke has closed this one. */
   isBlocked?: true;
   /**
-   * The app's function has written through another connection. That write has committed, so Todoke
+   * The app's function may have written through another connection. Such a write has committed, so Todoke
    * does not roll back for reasons of its own: the next run would repeat the write.
    */
-  hasWrittenOutside?: boolean;
+  mayHaveWrittenOutside?: boolean;
   outsideQueries?: OutsideQueries | undefined;
   /** The `pg` pool of the attempt's connection, if that pool has passed through `guardPool`. */
   pool?: object;

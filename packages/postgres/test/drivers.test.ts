@@ -1,13 +1,14 @@
 // What only one client or driver does. clients.test.ts has what all of them must do.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import { PGlite } from "@electric-sql/pglite";
 import { hasRealPostgres } from "@todoke/testing/postgres/server";
 import { drizzle as drizzleOverHttp } from "drizzle-orm/pg-proxy";
 import { drizzle as drizzle1OnPg } from "drizzle-orm1/node-postgres";
 import { procedure } from "drizzle-orm1/pg-core";
 import { drizzle as drizzle1OverHttp } from "drizzle-orm1/pg-proxy";
 import { drizzle as drizzle1OnOwnDriver } from "drizzle-orm1/postgres";
-import { Kysely, PostgresDialect, type Transaction } from "kysely";
+import { Kysely, PGliteDialect, PostgresDialect, type Transaction } from "kysely";
 import { Client, Pool } from "pg";
 import postgres from "postgres";
 import postgres3 from "postgres3";
@@ -26,6 +27,7 @@ import { transaction as withKysely } from "../src/kysely.ts";
 import { transaction as withPg } from "../src/pg.ts";
 import { guardPool } from "../src/pool.ts";
 import { transaction as withPostgres } from "../src/postgres.ts";
+import { receiptsTable } from "../src/receipts.ts";
 import { drizzles } from "./clients.ts";
 import { failureOf, invoice, type SqlWorld, startSqlWorld, summarizeOutcomes } from "./world.ts";
 
@@ -360,6 +362,17 @@ test("Kysely: an event waits until the pool is guarded", async () => {
   expect(await deliver(batch)).toEqual([SENT]);
 });
 
+test("Kysely on PGlite needs no guard", async () => {
+  const pglite = new PGlite();
+  await pglite.exec(receiptsTable);
+  const db = new Kysely({ dialect: new PGliteDialect({ pglite }) });
+  onTestFinished(() => db.destroy());
+  const deliver = world.consumer(() =>
+    withKysely(db, (tx) => tx.selectNoFrom((value) => value.lit(1).as("one")).execute()),
+  );
+  expect(await deliver([invoice()])).toEqual([SENT]);
+});
+
 test("pg: after RESET ALL, the next event has the settings that the app sets on connecting", async () => {
   const own = new Pool({ connectionString: world.postgres.url, max: 1 });
   own.on("connect", (client) => void client.query("set shop.fee = 7"));
@@ -474,6 +487,23 @@ describe.each<[number, typeof postgres]>([
       await deliver([invoice({ note: "db" })]);
       expect([...deliver.alerts]).toEqual(["sql_second_connection"]);
     });
+
+    test.each(["select add_outside()", "select * from add_outside ()"])(
+      "%s is not repeated for the level",
+      async (text) => {
+        await world.postgres.query(
+          `create or replace function add_outside() returns void language sql as $$ ${ADD} $$`,
+        );
+        const sql = open();
+        await world.consumer(() =>
+          withPostgres(sql, async (tx) => {
+            await sql.unsafe(text);
+            await tx`update balances set yen = yen + 100 where id = 'hanako'`;
+          }),
+        )([invoice()]);
+        expect(await world.balance()).toBe(101);
+      },
+    );
 
     test("a read through db loses no update", async () => {
       const sql = open();
