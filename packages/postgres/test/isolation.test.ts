@@ -362,36 +362,40 @@ test.each([
 describe.runIf(hasRealPostgres)(
   "a function that waits for a lock sees what its holder has written",
   () => {
-    /** Gives the invoice the next number, and counts the invoices. */
-    async function addNext(tx: PoolClient, lock: string): Promise<void> {
+    /** Adds an invoice, and writes the number of invoices into each. */
+    async function addAndCount(tx: PoolClient, lock: string, leastCount: number): Promise<void> {
       await tx.query(lock);
       const [{ count }] = (await tx.query("select count(*)::int from invoices")).rows;
-      await tx.query("insert into invoices (id) values ($1)", [count + 1]);
+      if (count < leastCount) throw new Error("An invoice is missing");
+      await tx.query(INSERT_CHILD);
       await tx.query("update invoices set yen = $1", [count + 1]);
     }
 
     test.each([
-      ["an advisory lock", "select pg_advisory_xact_lock(1)"],
-      ["a lock of the parent", "select from balances where id = 'hanako' for update"],
-      ["a lock in a stored function", "select own.hold()"],
-    ])("%s, in a type that Todoke has raised", async (_, lock) => {
+      ["an advisory lock", "select pg_advisory_xact_lock(1)", 0],
+      ["a lock of the parent", "select from balances where id = 'hanako' for update", 0],
+      ["a lock in a stored function", "select own.hold()", 0],
+      ["a lock in a stored function, and an error for the old count", "select own.hold()", 2],
+    ])("%s, in a type that Todoke has raised", async (_, lock, leastCount) => {
       await world.postgres.query(defineFunction("hold", LOCK_PARENT));
-      const deliver = world.consumer(({ note }) =>
-        transaction(pool, (tx) => addNext(tx, note || "select 1")),
+      const deliver = world.consumer(({ note, yen }) =>
+        transaction(pool, (tx) => addAndCount(tx, note, yen)),
       );
-      await deliver([invoice()]);
+      await deliver([invoice({ note: "select 1", yen: 0 })]);
       const other = new PgClient(world.postgres.url);
       await other.connect();
       onTestFinished(() => other.end());
-      await other.query(`begin; ${lock}; insert into invoices (id) values (2)`);
-      const outcomes = deliver([invoice({ note: lock })]);
+      await other.query(`begin; ${lock}; ${INSERT_CHILD}`);
+      const outcomes = deliver([invoice({ note: lock, yen: leastCount })]);
       await expect
-        .poll(() => world.postgres.query("select from pg_locks where not granted"))
+        .poll(() => world.postgres.query("select from pg_locks where not granted"), {
+          interval: 10,
+        })
         .toHaveLength(1);
       await other.query("commit");
       expect(summarizeOutcomes(await outcomes)).toEqual(["sent"]);
-      expect(await world.postgres.query("select id, yen from invoices order by id")).toEqual(
-        ["1", "2", "3"].map((id) => ({ id, yen: 3 })),
+      expect(await world.postgres.query("select yen from invoices")).toEqual(
+        Array(3).fill({ yen: 3 }),
       );
     });
   },
