@@ -97,6 +97,7 @@ describe.runIf(usesPgBouncer).each(["on the server", "behind PgBouncer"])("%s", 
         toMessage(JSON.stringify({ type: "wallet.charged", data })),
       );
       await sendMessages(system.clients.sqs, events.url, messages);
+      await expect.poll(() => system.consumer.underWay, { interval: 10 }).toBe(CONSUMERS);
 
       // Others die wherever they are, also inside a transaction.
       for (const [index, count] of [100, 150, 200].entries()) {
@@ -124,7 +125,6 @@ describe.runIf(usesPgBouncer).each(["on the server", "behind PgBouncer"])("%s", 
         WALLETS.map((id) => ({ id, yen: sumOf(id) })),
       );
       expect(system.killed).toBe(6);
-      expect(writers.size).toBeGreaterThanOrEqual(CONSUMERS);
     },
   );
 });
