@@ -289,6 +289,18 @@ test("timers wait for an event whose Postgres transaction cannot begin, however 
   });
 });
 
+test("such an outage stays the reason if CloudWatch's age of its event is a little higher", () => {
+  const error_facts = { outage: true, text_hash: "" } as const;
+  const { pass, send, truth } = createSweptModel({
+    isFifo: true,
+    changeFacts: changeRows((row) => ({ ...row, error_facts, first_at: sentAt, sent_at: sentAt })),
+  });
+  const sentAt = isoTime(truth.now * 1_000 + 1_500);
+  send("throws");
+  const reasons = pass(12 * MINUTE, "healthy", perSecond(1)).map(({ reason }) => reason);
+  expect(new Set(reasons)).toEqual(new Set(["consumer_failing"]));
+});
+
 test("timers move on while only bad events arrive", () => {
   const withOwnTypes = changeRows((row) => ({ ...row, event_type: row.id }));
   const { pass, send } = createSweptModel({ changeFacts: withOwnTypes });
