@@ -113,6 +113,7 @@ describe("Prisma", () => {
     ["an upsert without a change", 2],
     ["a write that includes its wallet", 2],
     ["a wrapper that sets the tenant", 2],
+    ["an extension that replaces upsert with a read", 2],
     ["a lock in a fragment", 1],
     ["the usual upsert", 1],
     ["a helper with a private field", 1],

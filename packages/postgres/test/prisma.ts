@@ -68,6 +68,10 @@ export function open(config: PoolConfig, isGuarded: boolean) {
     },
   });
   const withIds = prisma.$extends({ client: { ids: new Ids() } });
+  const withOwnUpsert = prisma.$extends({
+    model: { balances: { upsert() { return Prisma.getExtensionContext(this).findUniqueOrThrow({ where }); } } },
+  });
+  const clientFor = (name: string) => name.includes("wrapper") ? withHelpers : name.includes("replaces") ? withOwnUpsert : withIds;
   const reads: Record<string, (tx: Prisma.TransactionClient) => Promise<{ yen: number }>> = {
     "an upsert without a change": (tx) => tx.balances.upsert({ where, create, update: {} }),
     "a write that includes its wallet": async (tx) =>
@@ -76,6 +80,7 @@ export function open(config: PoolConfig, isGuarded: boolean) {
     "a lock in a fragment": (tx) =>
       tx.$queryRaw\`select 1 from balances where id = \${"hanako"} \${Prisma.sql\`for update\`}\`.then(() => tx.balances.findUniqueOrThrow({ where })),
     "the usual upsert": (tx) => tx.balances.upsert({ where, create, update: add.data }),
+    "an extension that replaces upsert with a read": (tx) => tx.balances.upsert({ where, create, update: add.data }),
     "a helper with a private field": async (tx) => ({ yen: Object(tx).ids.next() }),
   };
   type Query = (text: string) => Promise<unknown>;
@@ -95,7 +100,7 @@ export function open(config: PoolConfig, isGuarded: boolean) {
         await tx.balances.update({ where: { id }, data: { yen: row.yen - yen } });
       }),
     readAndWrite: (name: string, meanwhile: () => unknown) =>
-      transaction(Object(name.includes("wrapper") ? withHelpers : withIds) as typeof prisma, async (tx) => {
+      transaction(Object(clientFor(name)) as typeof prisma, async (tx) => {
         const row = await reads[name]?.(tx);
         meanwhile();
         await tx.balances.update({ where, data: { yen: Number(row?.yen) + 1 } });
