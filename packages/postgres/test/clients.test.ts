@@ -498,7 +498,7 @@ for (const isPooled of [false, true]) {
     test.runIf(hasRealPostgres).each([
       ["NOWAIT", "select 1", "nowait"],
       ["its own lock timeout", "set local lock_timeout = 20", ""],
-      ["its own statement timeout", "select set_config('statement_timeout', '500', true)", ""],
+      ["its own statement timeout", "select set_config('statement_timeout', '1200', true)", ""],
     ])("a function may catch the error of %s", async (_, setting, clause) => {
       const other = new PgClient(world.postgres.url);
       await other.connect();
