@@ -289,7 +289,7 @@ test("timers wait for an event whose Postgres transaction cannot begin, however 
   });
 });
 
-test("such an outage stays the reason if CloudWatch's age of its event is a little higher", () => {
+test("an outage of Postgres stays the reason if CloudWatch's oldest message is older than its retry row", () => {
   const error_facts = { outage: true, text_hash: "" } as const;
   const { pass, send, truth } = createSweptModel({
     isFifo: true,
