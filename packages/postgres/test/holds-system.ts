@@ -13,6 +13,7 @@ import type { TestPostgres } from "@todoke/testing/postgres/server";
 import { expect, onTestFinished } from "vitest";
 
 const OFTEN = { interval: 10, timeout: 60_000 };
+const MOST_WAITING_VIEWS = 4;
 
 export const listIds = (prefix: string, length: number): string[] =>
   Array.from({ length }, (_, index) => `${prefix}-${index}`);
@@ -93,6 +94,25 @@ export async function startHoldSystem(postgres: TestPostgres, { fifo = false } =
     traffic = undefined;
   }
 
+  /** Sends page views. On a slow machine it sends fewer, because more would be a backlog. */
+  function resumeTraffic(): void {
+    const started = { isOn: true };
+    const sendViews = async () => {
+      for (; started.isOn; await wait(100))
+        if (countMessages().ready < MOST_WAITING_VIEWS) await send("page.viewed", [randomUUID()]);
+    };
+    traffic = Object.assign(started, { ended: sendViews() });
+  }
+
+  /** A page view that is under way during the move would seem to have waited for that minute. */
+  async function moveClockOneMinute(): Promise<void> {
+    if (traffic === undefined) return system.moveClock(60);
+    await stopTraffic();
+    await settle();
+    system.moveClock(60);
+    resumeTraffic();
+  }
+
   /** The consumer has then worked at the clock's new time. */
   async function waitForBatches(count: number): Promise<void> {
     const countBatches = () => system.gateway.counts(() => true).TransactWriteItems ?? 0;
@@ -134,14 +154,10 @@ export async function startHoldSystem(postgres: TestPostgres, { fifo = false } =
       await (traffic ? keepUp() : settle());
     },
 
-    /** From now on, the queue is never empty, and the consumer keeps up. */
+    /** From now on, the queue has page views in each run of the sweeper, and the consumer keeps up. */
     startTraffic(): void {
       slowDown(200);
-      const started = { isOn: true };
-      const sendViews = async () => {
-        for (; started.isOn; await wait(100)) await send("page.viewed", [randomUUID()]);
-      };
-      traffic = Object.assign(started, { ended: sendViews() });
+      resumeTraffic();
     },
 
     /**
@@ -153,7 +169,7 @@ export async function startHoldSystem(postgres: TestPostgres, { fifo = false } =
     async passMinutes(minutes: number, work?: () => Promise<unknown>): Promise<string[]> {
       const reasons: string[] = [];
       for (let minute = 0; minute < minutes; minute++) {
-        system.moveClock(60);
+        await moveClockOneMinute();
         await (work?.() ?? (traffic ? keepUp() : settle()));
         expect(await system.sweeper.run()).toMatchObject({ kind: "returned" });
         const sweeper = (await api("/sweeper")) as Overview["sweeper"];
