@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { defaultIdentity } from "@todoke/local/base/app";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
-import type { Overview } from "@todoke/operations/contract";
+import type { Overview, RetryingPage } from "@todoke/operations/contract";
 import { app } from "@todoke/testing/app/app";
 import { awsPauses, startWhole } from "@todoke/testing/app/whole";
 import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
@@ -186,6 +186,12 @@ export async function startHoldSystem(postgres: TestPostgres, { fifo = false } =
 
     waitForRetries: (count: number) =>
       expect.poll(() => api("/overview")).toMatchObject({ retrying: { count } }),
+
+    /** Whether an event has failed in the last minute. Its message is then hidden for two more. */
+    async hasJustRetried(): Promise<boolean> {
+      const { items } = (await api("/retrying")) as RetryingPage;
+      return items.some(({ last_at }) => system.clock.now() - Date.parse(last_at) < 60_000);
+    },
 
     countTimers: async () => Object(await api("/sweeper/timers")).total.count,
 

@@ -55,6 +55,9 @@ describe.each([
     expect(await app.listCauses()).toContain("warning task_failing timers");
 
     // The payments are hidden until their next attempt, while the consumer finishes other events.
+    // Real time passes too, so the minute of an attempt depends on the machine's speed.
+    for (let minute = 0; minute < 4 && !(await app.hasJustRetried()); minute++)
+      await app.passMinutes(1);
     app.relay.isDown = false;
     const reasons = await app.passMinutes(6);
     expect([reasons[0] === "none", reasons.at(-1)]).toEqual([false, "none"]);
@@ -133,7 +136,10 @@ test("timers wait for a consumer that crashes", async () => {
   });
   await app.send("hold.paid", PAID);
   await app.settle();
-  expect((await app.passMinutes(8)).at(-1)).toBe("consumer_failing");
+  await app.passMinutes(7);
+  // The crashes must end just after an attempt, whose minute depends on the machine's speed.
+  for (const hits = crashes.hits; crashes.hits === hits; )
+    expect(await app.passMinutes(1)).toEqual(["consumer_failing"]);
   expect(crashes.hits).toBeGreaterThan(2);
 
   // New events succeed, but the payments are still hidden.
