@@ -111,8 +111,9 @@ export function createBatchHandler(options: BatchContext) {
     const deliveries = records.map((record) => toDelivery(record, context));
     lostWork?.beginBatch(collectSentTimes(deliveries));
     const progressRow = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
-    const nameCheck =
-      progressRow && (await checkName?.(progressRow, context.created?.(), timeLeft));
+    const checkOwnName = () =>
+      progressRow && checkName?.(progressRow, context.created?.(), timeLeft);
+    const nameCheck = await checkOwnName();
     if (nameCheck?.kind === "renamed") {
       const outcome = toRenamedOutcome(nameCheck.before, options.name);
       const refused = deliveries.map((delivery) => ({ ...delivery, outcome }));
@@ -186,16 +187,23 @@ export function createBatchHandler(options: BatchContext) {
       givenUp: handled.filter(({ outcome }) => outcome.kind === "given-up").length,
       retrySeconds: visibilitySeconds,
       handlers: listHandledTypes(context.on) ?? null,
-      // A name that has not been checked may be a new one, and storing it would hide that.
-      ...(nameCheck?.kind === "stored" && { name: subscriberName }),
     };
+    async function report(): Promise<void> {
+      if (!progressRow || progress.finished.length === 0) return;
+      // A name that has not been checked may be a new one, and storing it would hide that. But a
+      // report without the name stops the check for missed notifications until the next batch. So a
+      // check that has failed, for example at a slow cold start, gets a second try.
+      const isStored = (await checkOwnName())?.kind === "stored";
+      const name = isStored ? { name: subscriberName } : {};
+      await reportProgress?.(progressRow, { ...progress, ...name }, timeLeft);
+    }
     await Promise.all([
       retryLater(end, timeLeft, retryContext),
       // Notifications that did not get their turn get a released claim. If a deploy then removes
       // their handler, that claim shows that they are unfinished.
       noteUnstarted(pickWantedNotifications(handled.filter(isUnstarted)), timeLeft, context),
       reportErrors(appErrors, onError, timeLeft, warn),
-      progressRow && reportProgress?.(progressRow, progress, timeLeft),
+      report(),
       lostWork?.save(timeLeft),
     ]);
     return end;

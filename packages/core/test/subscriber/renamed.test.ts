@@ -1,8 +1,11 @@
 // Each `start` is a new process of a function. The names are those that its file creates.
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { listSubscriberReports } from "@todoke/core/ops/subscribers";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { createBatchHandler } from "@todoke/core/subscriber/batch";
+import { hasAllNames } from "@todoke/core/telemetry/subscriber-names";
 import { createQueueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
@@ -13,8 +16,9 @@ let count = 0;
 beforeEach(() => world.rows.clear("Ops"));
 
 /** @returns a function that delivers a new notification, and says whether it was handled */
-function start(name: string, names = [name], timeLeft = 30_000) {
-  const inbox = { ...world.host, tableName: "Inbox", random: Math.random };
+function start(name: string, names = [name], timeLeft = 30_000, aheadMilliseconds = 0) {
+  const clock = () => world.host.clock() + aheadMilliseconds;
+  const inbox = { ...world.host, clock, tableName: "Inbox", random: Math.random };
   let calls = 0;
   const handle = createBatchHandler({
     ...inbox,
@@ -37,8 +41,9 @@ function start(name: string, names = [name], timeLeft = 30_000) {
   };
 }
 
-function failNameChecks(): void {
+function failNameChecks(times = Infinity): void {
   world.faults.add({
+    times,
     match: ({ body }) => body.includes("if_not_exists(finished_at"),
     fault: { kind: "unavailable" },
   });
@@ -78,4 +83,14 @@ test("a failed check ends no refusal, and does not make the new name a known one
   expect([await checked(), await unchecked()]).toEqual([false, true]);
   world.faults.clear();
   expect(await unchecked()).toBe(false);
+});
+
+test("after one failed check, the report of that batch has the name", async () => {
+  await start("mail")();
+  const table = toOpsTable(world.direct, "Ops");
+  failNameChecks(await world.host.dynamodb.config.maxAttempts());
+  await start("mail", ["mail"], 30_000, 1_000)();
+  const [report] = await listSubscriberReports(table);
+  expect(report).toSatisfy(hasAllNames);
+  expect(report?.finished).toBe(2);
 });
