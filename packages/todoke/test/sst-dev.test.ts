@@ -239,7 +239,15 @@ test("while `sst dev` is stopped, messages wait and the sweeper publishes. Then 
 
   await stage.run("start", START);
   await drained();
-  expect([await applied("I-3"), await applied("I-4")]).toEqual([ONCE, ONCE]);
+  // When its deploy ends, SST kills the functions that have already begun. As any crash, that can
+  // leave an event pending, or repeat a post to Slack.
+  await stage.run("sweep");
+  await drained();
+  for (const id of ["I-3", "I-4"]) {
+    const { slack, ...rows } = await applied(id);
+    expect(rows, id).toEqual({ consumer: 1, points: 1 });
+    expect(slack, id).toBeGreaterThan(0);
+  }
   await eventually(causes).not.toContain("dev_not_running");
 });
 
