@@ -5,7 +5,7 @@ import { block, writeInto } from "@todoke/testing/manual";
 import { shell } from "@todoke/testing/shell";
 import { expect, onTestFinished, test } from "vitest";
 import { find, ofType } from "./deployed.ts";
-import { configuration, invoice, openStage } from "./stage.ts";
+import { configuration, invoice, openStage, withoutProtection } from "./stage.ts";
 
 const PAGE = "recipes/replace-a-handler.md";
 
@@ -15,7 +15,7 @@ const withOldQueues = configuration.replace(
   const old = new sst.aws.Queue("Old", { visibilityTimeout: "200 seconds", dlq: { queue: failed.arn, retry: 100 } });
   $&`,
 );
-const unprotected = withOldQueues.replace("protect: true", "protect: false");
+const unprotected = withoutProtection(withOldQueues);
 const withKeptQueue = unprotected.replace(
   'new Todoke("Invoices", {',
   "$& queue: old, deadLetterQueue: failed,",
@@ -47,7 +47,9 @@ test("the deploy with the old queue keeps the marked ids, and ends the pause", a
 
   await deploy(unprotected);
   expect(await stage.api("/consumer")).toMatchObject({ state: "paused" });
-  const { removed } = await deploy(withKeptQueue);
+  writeInto(stage.app, "sst.config.ts", withKeptQueue);
+  await stage.addStatement();
+  const { removed } = await stage.deploy();
   const removedQueues = ofType(removed, "sqs/queue:Queue").map(({ name }) => name);
   expect(removedQueues.sort()).toEqual(["InvoicesDeadLetterQueueQueue", "InvoicesQueueQueue"]);
   expect(ofType(removed, "dynamodb/table:Table")).toEqual([]);

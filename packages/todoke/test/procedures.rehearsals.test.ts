@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { DeleteItemCommand, PutItemCommand, ScanCommand } from "@aws-sdk/client-dynamodb";
-import { SetQueueAttributesCommand } from "@aws-sdk/client-sqs";
+import { SendMessageCommand, SetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import { close, listen } from "@todoke/local/base/server";
 import { block, writeInto } from "@todoke/testing/manual";
 import { shell } from "@todoke/testing/shell";
@@ -13,7 +13,7 @@ import { find } from "./deployed.ts";
 import type { Deployment } from "./sst/deploy.ts";
 import { creationOf } from "./sst/provision.ts";
 import { isCode } from "./sst/replacement.ts";
-import { invoice, openStage, type Stage } from "./stage.ts";
+import { invoice, openStage, type Stage, withoutProtection } from "./stage.ts";
 
 const step = (start: string) => block("rollback.md", start);
 const severalDeploys = { timeout: 600_000 };
@@ -133,8 +133,11 @@ test("rolling back a deploy removes nothing and keeps the pause", severalDeploys
   expect(await openReasons()).toEqual(["unknown_type"]);
   await stage.api("/jobs", { action: "dead_letters.discard", letters: { reason: "unknown_type" } });
 
-  // The earlier configuration cannot delete the new queue. The last test has such a refused deploy.
-  expect(find(stage.resources, "sqs/queue:Queue", "AuditQueueQueue").protect).toBe(true);
+  // The earlier configuration would delete the new queue.
+  const current = read("sst.config.ts");
+  edit("sst.config.ts", /^invoices.subscribe\("Audit".*/m, "");
+  expect(await stage.addStatement()).toContain("no longer declares AuditQueue");
+  writeInto(stage.app, "sst.config.ts", current);
 });
 
 /** @returns what AWS's restore to this moment does, for one of these tables */
@@ -203,6 +206,7 @@ test(
 
     // Step 4. A subscriber that an earlier test has added must stay.
     const [audit = ""] = /^invoices.subscribe\("Audit".*/m.exec(read("sst.config.ts")) ?? [];
+    const beforeRestore = read("sst.config.ts");
     writeInto(stage.app, "sst.config.ts", step("// sst.config.ts"));
     edit("sst.config.ts", /^ {2}\},$/m, `${audit}\n$&`);
     for (const [name, table] of Object.entries(names))
@@ -210,6 +214,18 @@ test(
     const dropped = removedTables(await stage.deploy());
     expect(dropped.map(({ retain }) => retain)).toEqual([true, true, true]);
     expect([await stage.balance("T"), await stage.counted()]).toEqual([111, counted + 1]);
+
+    // A rollback of the configuration would give both functions an empty inbox.
+    const afterRestore = read("sst.config.ts");
+    writeInto(stage.app, "sst.config.ts", beforeRestore);
+    const refusal = await stage.addStatement();
+    expect(refusal).toContain(
+      `InvoicesConsumer would get an empty inbox in place of ${INBOX}-restored`,
+    );
+    expect(refusal).toContain(
+      `Statistics would get an empty inbox in place of ${STATISTICS}-restored`,
+    );
+    writeInto(stage.app, "sst.config.ts", afterRestore);
 
     // Step 5.
     const list = (command: string) => run(`${command.trim()} 2>&1 || echo "exit $?"`, names);
@@ -279,6 +295,7 @@ test(
       find(stage.resources, "lambda/function:Function", "InvoicesConsumerFunction").inputs
         .environment.variables.TODOKE_COMPONENT;
     edit("sst.config.ts", 'new Todoke("Invoices", {', "$& fifo: true,");
+    await stage.addStatement();
     expect(removedTables(await stage.deploy())).toEqual([]);
     expect(receiptsKey()).toBe("shop/Invoices");
     // A run before the other app has subscribed again must publish nothing.
@@ -329,18 +346,21 @@ describe("removing a subscriber", () => {
     await leaveUndelivered(invoice("undelivered", "S", 10));
     await stage.sweep();
 
-    // One deploy cannot both unprotect and delete.
-    writeInto(stage.app, "sst.config.ts", withNone.replace("protect: true", "protect: false"));
-    const { said } = await stage.aws.deploy("--stage", "production");
-    expect(said).toContain("StatisticsQueueQueue cannot be deleted");
+    // One deploy cannot both unprotect and delete, so the statement does not help yet.
+    writeInto(stage.app, "sst.config.ts", withoutProtection(withNone));
+    await stage.addStatement();
+    expect(await stage.addStatement()).toMatch(
+      /are protected: .*StatisticsQueue.*\n.*protect: false/,
+    );
 
     // Step 1.
-    writeInto(stage.app, "sst.config.ts", withBoth.replace("protect: true", "protect: false"));
+    writeInto(stage.app, "sst.config.ts", withoutProtection(withBoth));
     await stage.deploy();
 
     // Steps 2 and 3. The same deploy protects the stage again.
     await stage.drained();
     writeInto(stage.app, "sst.config.ts", withNone);
+    expect(await stage.addStatement()).not.toContain("protect: false");
     const { removed } = await stage.deploy();
     const deleted = removed.filter(({ retain }) => !retain).map(({ name }) => name);
     expect(deleted).toEqual(
@@ -376,5 +396,54 @@ describe("removing a subscriber", () => {
     await stage.drained();
     expect(await stage.counted()).toBe(3);
     expect([await subscribers(), await causes()]).toEqual([["Audit", "Statistics"], []]);
+  });
+});
+
+describe("on a stage with an applied event", () => {
+  const applied = invoice("applied", "N", 1);
+  beforeAll(async () => {
+    await stage.close();
+    stage = await openStage();
+    await stage.deploy();
+    await stage.deliver([applied]);
+  });
+
+  test("a renamed component with the old inbox skips a duplicate", severalDeploys, async () => {
+    const protectedConfig = read("sst.config.ts");
+    writeInto(stage.app, "sst.config.ts", withoutProtection(protectedConfig));
+    await stage.deploy();
+    const inbox = tableOf("InvoicesInbox").inputs;
+    stage.aws.addExisting({ ...inbox, name: inbox.name });
+    const oldInbox = `inbox: sst.aws.Dynamo.get("OldInbox", "${inbox.name}"),`;
+    writeInto(stage.app, "sst.config.ts", protectedConfig);
+    edit("sst.config.ts", 'new Todoke("Invoices", {', `new Todoke("Sales", { ${oldInbox}`);
+    await stage.addStatement();
+    await stage.deploy();
+
+    const QueueUrl = String(
+      find(stage.resources, "sqs/queue:Queue", "SalesQueueQueue").outputs.url,
+    );
+    for (const message of [applied, invoice("new", "N", 10)]) {
+      const MessageBody = JSON.stringify(message);
+      await stage.deployed.clients.sqs.send(new SendMessageCommand({ QueueUrl, MessageBody }));
+    }
+    await stage.drained();
+    expect([await stage.balance("N"), await stage.counted()]).toEqual([11, 2]);
+  });
+
+  test("leaving Todoke needs protect: false, and keeps the tables", severalDeploys, async () => {
+    const unprotected = withoutProtection(read("sst.config.ts"));
+    const withoutTodoke = (config: string) =>
+      config.replace(/const invoices.*(?=^ {2}\},$)/ms, "").replace(/const \{ Todoke.*/, "");
+    writeInto(stage.app, "sst.config.ts", withoutTodoke(read("sst.config.ts")));
+    const { said } = await stage.aws.deploy("--stage", "production");
+    expect(said).toContain("SalesQueueQueue cannot be deleted");
+
+    writeInto(stage.app, "sst.config.ts", unprotected);
+    await stage.deploy();
+    writeInto(stage.app, "sst.config.ts", withoutTodoke(unprotected));
+    const left = await stage.aws.deploy("--stage", "production");
+    expect(left.succeeded, left.said).toBe(true);
+    expect(removedTables(left).map(({ retain }) => retain)).toEqual([true, true, true]);
   });
 });

@@ -1,5 +1,5 @@
 // The manual's example app on a stage that is deployed several times.
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SubscribeCommand } from "@aws-sdk/client-sns";
@@ -16,6 +16,10 @@ import { expect } from "vitest";
 import { type Deployed, find, ofType, runDeployed } from "./deployed.ts";
 import { installInto } from "./install.ts";
 import { type Deployment, openAccount } from "./sst/deploy.ts";
+import { statementIn } from "./wiring-app.ts";
+
+export const withoutProtection = (config: string): string =>
+  config.replace(/protect: [^,]+/, "protect: false");
 
 export type Stage = Awaited<ReturnType<typeof openStage>>;
 
@@ -24,13 +28,11 @@ export const invoice = (invoiceId: string, customerId: string, yen: number): obj
   data: { invoiceId, customerId, yen },
 });
 
-/** The configuration of "Getting started", protected, with the first subscriber of the manual. */
-export const configuration: string = block("getting-started.md", "// sst.config.ts")
-  .replace('home: "aws",', 'home: "aws", protect: true,')
-  .replace(
-    /^ {2}\},$/m,
-    'invoices.subscribe("Statistics", { handler: "src/statistics.handler", tables: [billing] });\n$&',
-  );
+/** The configuration of "Getting started", with the first subscriber of the manual. */
+export const configuration: string = block("getting-started.md", "// sst.config.ts").replace(
+  /^ {2}\},$/m,
+  'invoices.subscribe("Statistics", { handler: "src/statistics.handler", tables: [billing] });\n$&',
+);
 
 /** Installs the app. Nothing runs until the first `deploy`. */
 export async function openStage() {
@@ -99,6 +101,17 @@ export async function openStage() {
         running?.deployed ?? (await runDeployed(deployment, app, () => aheadMilliseconds));
       running = { deployed, deployment };
       return deployment;
+    },
+    /** Lets a deploy be refused, and adds its statement to the configuration. @returns the error */
+    async addStatement(): Promise<string> {
+      const { succeeded, said } = await aws.deploy("--stage", "production");
+      const sent = aws.lastChange().resources.filter(({ type }) => type.startsWith("aws:"));
+      expect([succeeded, sent.filter(({ urn }) => urn.includes("Todoke"))]).toEqual([false, []]);
+      const config = readFileSync(join(app, "sst.config.ts"), "utf8")
+        .replace(/remove: \[.*?\],/, "")
+        .replace(/new Todoke\("\w+", \{/, `$& ${statementIn(said)},`);
+      writeInto(app, "sst.config.ts", config);
+      return said;
     },
     /** Sends the messages, and waits until the consumer and the subscribers are idle. */
     async deliver(messages: readonly object[], group?: string): Promise<void> {

@@ -19,6 +19,10 @@ export function writeConfiguration(app: string, run: string): void {
   writeInto(app, "sst.config.ts", configuration);
 }
 
+/** The `remove: […]` that a refused deploy has printed. */
+export const statementIn = (said: string): string =>
+  /remove: \[.*\]/.exec(said)?.[0] ?? expect.unreachable(said);
+
 /** Each subscriber needs something that has a link to a component with subscribers. */
 export const wiring = `
   $transform(sst.aws.Function, (args) => { args.environment ??= {}; args.permissions = $output(args.permissions ?? []).apply((all) => [...all, { actions: ["xray:Put"], resources: ["*"] }]); });

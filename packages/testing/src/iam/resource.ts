@@ -8,6 +8,8 @@ export interface Resource {
   readonly urn: string;
   readonly type: string;
   readonly name: string;
+  /** The URN of its parent. */
+  readonly parent?: string;
   /** Undefined for a resource that exists only in Pulumi's state. */
   readonly id: string | undefined;
   // biome-ignore lint/suspicious/noExplicitAny: each resource type has its own inputs.

@@ -28,7 +28,7 @@ export const knownNames = {
   component: toNameSet(
     ...(["consumer", "tables", "retentionDays", "fifo", "maximumConcurrency"] as const),
     ...(["queue", "deadLetterQueue", "topic", "inbox", "quickRetries"] as const),
-    ...(["dashboard", "onCall", "alerts", "transform"] as const),
+    ...(["dashboard", "onCall", "alerts", "transform", "remove"] as const),
   ),
   dashboard: toNameSet("router", "jwt", "readOnly", "page"),
   router: toNameSet("instance", "domain"),
@@ -122,12 +122,18 @@ const findTablesFault = (tables: unknown): string | undefined =>
     ? undefined
     : "tables must be a list, such as tables: [billing].";
 
+const findRemoveFault = (remove: unknown): string | undefined =>
+  remove === undefined ||
+  (Array.isArray(remove) && remove.every((name) => typeof name === "string"))
+    ? undefined
+    : "remove must be a list of names. Copy it from the error of the refused deploy.";
+
 export const formatNotATable = (index: number): string =>
   `tables[${index}] is not a table. Pass the result of new sst.aws.Dynamo(…).`;
 
 /** @returns what makes `new Todoke` impossible, if anything */
 export function findComponentFault(args: unknown): string | undefined {
-  const { consumer, tables, retentionDays, quickRetries } = asObject(args);
+  const { consumer, tables, retentionDays, quickRetries, remove } = asObject(args);
   if (typeof consumer !== "string" && asObject(consumer).handler === undefined) {
     return 'consumer needs the path of a handler, such as consumer: "src/consumer.handler".';
   }
@@ -136,7 +142,7 @@ export function findComponentFault(args: unknown): string | undefined {
     !(Number.isInteger(retentionDays) && Number(retentionDays) >= 1)
   )
     return `retentionDays is ${retentionDays}. Use a whole number of days, at least 1.`;
-  return findTablesFault(tables) ?? findQuickRetriesFault(quickRetries);
+  return findTablesFault(tables) ?? findQuickRetriesFault(quickRetries) ?? findRemoveFault(remove);
 }
 
 /** @returns what makes `subscribe` impossible, if anything */

@@ -101,12 +101,17 @@ export interface TodokeArgs<Missing = never> {
    * Keep the order of events within a message group: the queues and the topic are created as FIFO.
    * Also set it if you pass a FIFO `queue`. A FIFO topic delivers only to queues.
    *
-   * Changing it destroys and recreates the queues and the topic. If the app sets `protect`, the
-   * deploy fails instead.
+   * Changing it replaces the queues and the topic, so the deploy is refused until `remove` allows it.
    *
    * @default `false`
    */
   fifo?: boolean | Missing;
+  /**
+   * The queues and tables that this deploy may lose, by their names in AWS. Todoke refuses a deploy
+   * that would delete or replace one of its queues, or give a function an empty inbox. The error
+   * prints this list. It counts for all components of the app, and you can delete it afterwards.
+   */
+  remove?: readonly string[] | Missing;
   /**
    * The maximum number of consumers that run at once, at least 2. Use this instead of reserved
    * concurrency, with which Lambda keeps receiving messages that it cannot process.

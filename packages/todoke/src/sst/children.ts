@@ -1,4 +1,5 @@
 // Changes the resources that SST creates inside the component's functions. SST has no transform for them.
+import { noteAliases } from "./identity.ts";
 
 /**
  * For the component's `transformations`, which its children inherit. Do not give it to one of SST's
@@ -9,6 +10,7 @@ export function createChildTransformation(): $util.ResourceTransformation {
   const urls = new Map<$util.Resource | undefined, $util.Resource>();
 
   return ({ resource, type, props, opts }) => {
+    if (type === "sst:aws:Queue" || type === "sst:aws:Dynamo") noteAliases(resource, opts);
     if (type === "aws:lambda/functionUrl:FunctionUrl") urls.set(opts.parent, resource);
     const url = urls.get(opts.parent);
     // Creating a URL also changes the function's policy, and Lambda answers 409 to two changes at once.

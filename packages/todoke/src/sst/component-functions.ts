@@ -52,7 +52,7 @@ export function createConsumer(
   storage: Storage,
   { receiptScope, quickRetries, subscriptions }: ConsumerOptions,
 ): QueueFunction {
-  const { name, args, parent } = component;
+  const { name, args, parent, lossCheck } = component;
   const { tables = [], transform = {}, retentionDays } = args;
   const { queue, topic, undeliveredPolicy } = storage;
   const variables = $output({
@@ -69,6 +69,7 @@ export function createConsumer(
       reader: args.consumer,
       tables,
       variables,
+      inboxCheck: lossCheck?.watchInbox(`${name}Consumer`, parent, storage.inbox),
       ownLinks: OWN_LINKS.consumer,
       permissions: buildConsumerPermissions(storage),
       maximumConcurrency: args.maximumConcurrency,

@@ -11,6 +11,7 @@ import {
   createTable,
   createTopic,
 } from "./create-storage.ts";
+import type { LossCheck } from "./loss-check.ts";
 import type { PartOptions } from "./part-options.ts";
 import { buildQueuePolicy } from "./permissions.ts";
 import type { Preflight } from "./preflight.ts";
@@ -23,6 +24,8 @@ export interface Component {
   readonly parent: $util.ComponentResource;
   readonly partOptions: PartOptions;
   readonly preflight: Preflight;
+  /** Undefined if this deploy is not checked. */
+  readonly lossCheck: LossCheck | undefined;
 }
 
 export interface Messaging {
@@ -45,12 +48,16 @@ export interface OwnTables {
 const suppliedTopics = new WeakSet<sst.aws.SnsTopic>();
 
 export function createMessaging(component: Component, fifo: boolean): Messaging {
-  const { name, args, parent, preflight } = component;
+  const { name, args, parent, preflight, lossCheck } = component;
   const { ofChild } = component.partOptions;
   const { transform = {}, alerts } = args;
   const deadLetterQueue =
     args.deadLetterQueue ??
-    createQueue(`${name}DeadLetterQueue`, { fifo, transform: transform.deadLetterQueue }, ofChild);
+    createQueue(
+      `${name}DeadLetterQueue`,
+      { fifo, transform: transform.deadLetterQueue, lossCheck },
+      ofChild,
+    );
   const queue =
     args.queue ??
     createQueue(
@@ -61,6 +68,7 @@ export function createMessaging(component: Component, fifo: boolean): Messaging 
         visibilityTimeout: `${limits.visibilitySeconds} seconds`,
         dlq: { queue: deadLetterQueue.arn, retry: limits.maxReceives },
         transform: transform.queue,
+        lossCheck,
       },
       ofChild,
     );
@@ -68,7 +76,7 @@ export function createMessaging(component: Component, fifo: boolean): Messaging 
     args.topic ?? createTopic(`${name}Topic`, { fifo, transform: transform.topic }, ofChild);
   const undelivered = createQueue(
     `${name}Undelivered`,
-    { fifo, transform: transform.undelivered },
+    { fifo, transform: transform.undelivered, lossCheck },
     ofChild,
   );
   const undeliveredPolicy = new aws.sqs.QueuePolicy(
@@ -102,7 +110,8 @@ export const findTopicUse = (
     return suppliedTopics.has(topic) ? "shared" : undefined;
   });
 
-export function createOwnTables({ name, args, partOptions: { ofChild } }: Component): OwnTables {
+export function createOwnTables({ name, args, partOptions, lossCheck }: Component): OwnTables {
+  const { ofChild } = partOptions;
   const { transform = {} } = args;
   const inbox =
     args.inbox ?? createTable(`${name}Inbox`, ownTables.ProcessedEvents, transform.inbox, ofChild);
@@ -113,5 +122,6 @@ export function createOwnTables({ name, args, partOptions: { ofChild } }: Compon
     transform.deadLetters,
     ofChild,
   );
+  lossCheck?.watchTable(deadLetters);
   return { inbox, ops, deadLetters };
 }

@@ -8,26 +8,22 @@ import { findKeyForSnsFault, findQueueTypeFault } from "../args/settings.ts";
 import { throwIfFault, warn } from "./checks.ts";
 import { afterGlobalTransforms } from "./global-transforms.ts";
 import { warnOfSstMismatch } from "./insides.ts";
+import type { LossCheck } from "./loss-check.ts";
 import type { GetPartOptions } from "./part-options.ts";
 import type { Preflight } from "./preflight.ts";
+import { REPLACING_ARGS } from "./replacement.ts";
 import { inOrder, type Transform } from "./transform.ts";
 import { transformLast } from "./tree.ts";
 
 /**
- * Changing `fifo` replaces the queues and the topic, with their messages and subscriptions. SST's
- * `retain` does not cover them, but Pulumi refuses to replace a protected resource.
- *
- * Removing a subscriber or the component fails too, but only when the deploy reaches a queue or
- * the topic. It may have removed a subscription by then.
+ * SST's `retain` does not cover queues and topics. And when the app removes its last component, none
+ * of Todoke's code runs. Pulumi then still refuses to delete a protected resource, but only when the
+ * deploy reaches it. It may have removed a subscription by then.
  */
 const withProtection = (opts: $util.ComponentResourceOptions): $util.ComponentResourceOptions =>
   // Never set `protect: false`: that would override the protection that the resource inherits from
   // the component.
   $app.protect ? { ...opts, protect: true } : opts;
-
-/** A change of one of these replaces a table, a queue or a topic. */
-const REPLACING_ARGS =
-  /^(name|namePrefix|region|fifo(Queue|Topic)|(hash|range)Key|localSecondaryIndexes|restore.*)$/;
 
 /** What Todoke sets around the app's transform. */
 interface OwnTransforms<Inner> {
@@ -83,6 +79,9 @@ interface QueueOptions extends Omit<sst.aws.QueueArgs, "transform"> {
   /** They are added to those of the transforms. */
   readonly tags?: Record<string, $util.Input<string>>;
   readonly transform: Transform<aws.sqs.QueueArgs> | undefined;
+  readonly lossCheck: LossCheck | undefined;
+  /** A queue that must have the same type. It tells the type before an output in `fifo` does. */
+  readonly sameTypeAs?: sst.aws.Queue;
 }
 
 /** What is known of a queue before it exists. */
@@ -91,6 +90,7 @@ interface QueuePlan {
   readonly isAsGiven: boolean;
   /** Its KMS key, after all transforms. */
   readonly key: unknown;
+  readonly isFifo?: unknown;
 }
 
 /** The plan of each queue, by its SST component. */
@@ -98,7 +98,7 @@ const plans = new WeakMap<object, QueuePlan>();
 
 export function createQueue(
   name: string,
-  { tags, transform, ...queueArgs }: QueueOptions,
+  { tags, transform, lossCheck, sameTypeAs, ...queueArgs }: QueueOptions,
   getPartOptions: GetPartOptions,
 ): sst.aws.Queue {
   const args: sst.aws.QueueArgs = { ...queueArgs };
@@ -118,11 +118,13 @@ export function createQueue(
       const keepsType = args.fifo === queueArgs.fifo && queue.fifoQueue === fifoQueue;
       const keepsTarget =
         asObject(args.dlq).queue === givenDeadLetterQueue && queue.redrivePolicy === redrivePolicy;
-      if (parent)
-        plans.set(parent, { isAsGiven: keepsType && keepsTarget, key: queue.kmsMasterKeyId });
+      const isAsGiven = keepsType && keepsTarget;
+      const isFifo = isAsGiven && sameTypeAs ? plans.get(sameTypeAs)?.isFifo : queue.fifoQueue;
+      if (parent) plans.set(parent, { isAsGiven, key: queue.kmsMasterKeyId, isFifo });
       parent?.urn.apply(() => checkTransformedTypes(name, queue));
       return withTagsAndOneEncryption(queue, tags);
     });
+    lossCheck?.watchQueue(parent, () => parent && plans.get(parent)?.isFifo);
   };
   const after: Transform<aws.sqs.QueueArgs> = (queue) => {
     encryptByDefault(queue);

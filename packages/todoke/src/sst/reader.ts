@@ -19,6 +19,8 @@ interface ReaderOptions {
   readonly tables: readonly sst.aws.Dynamo[];
   /** Todoke's own links and settings. */
   readonly variables: $util.Output<Variables>;
+  /** The function gets its variables, which name its inbox, only when this has resolved. */
+  readonly inboxCheck: $util.Output<unknown> | undefined;
   readonly ownLinks: readonly string[];
   readonly permissions: $util.Input<sst.aws.FunctionPermissionArgs[]>;
   readonly maximumConcurrency: number | undefined;
@@ -122,12 +124,13 @@ function chooseMappingTarget(
 function buildEnvironment(
   name: string,
   link: ReaderArgs["link"],
-  { tables, variables }: ReaderOptions,
+  { tables, variables, inboxCheck }: ReaderOptions,
 ): $util.Output<Record<string, string>> {
   const sources = $output({
     own: variables,
     business: sst.Linkable.env([...tables]),
     linked: sst.Linkable.env(link ?? []),
+    inboxCheck,
   });
   return sources.apply(({ own, business, linked }): Record<string, string> => {
     const taken = Object.keys({ ...business, ...linked }).find((link) => link in own);

@@ -9,10 +9,18 @@ export interface DeployedResource {
   /** It ends with the types of its parents, its own type, and its name. */
   readonly urn: string;
   readonly name: string;
+  /** The URN of its parent. */
+  readonly parent: string | undefined;
+  /** The name of a queue or table in AWS. */
+  readonly awsName: string;
+  readonly region: string | undefined;
+  /** The app only refers to it, with `get`. */
+  readonly isExternal: boolean;
   /** Its provider's name. A default provider has one such as `default_7_20_0`. */
   readonly provider: string | undefined;
   readonly isProtected: boolean;
   readonly inputs: Readonly<Record<string, unknown>>;
+  readonly outputs: Readonly<Record<string, unknown>>;
   /** The URNs of the resources that it depends on. */
   readonly dependencies: readonly string[];
 }
@@ -20,11 +28,14 @@ export interface DeployedResource {
 /** @see https://github.com/pulumi/pulumi/blob/master/sdk/go/common/apitype/core.go */
 interface StoredResource {
   readonly urn: string;
+  readonly id?: string;
+  readonly parent?: string;
   readonly provider?: string;
   readonly protect?: boolean;
   readonly delete?: boolean;
   readonly external?: boolean;
   readonly inputs?: Record<string, unknown>;
+  readonly outputs?: Record<string, unknown>;
   readonly dependencies?: string[];
 }
 
@@ -94,16 +105,26 @@ function isStoredResource(value: unknown): value is StoredResource {
 
 const toDeployed = ({
   urn,
+  id = "",
+  parent,
   provider,
   protect,
+  external,
   inputs,
+  outputs = {},
   dependencies,
 }: StoredResource): DeployedResource => ({
   urn,
   name: urn.slice(urn.lastIndexOf("::") + 2),
+  parent,
+  // The id of a queue is its URL.
+  awsName: id.slice(id.lastIndexOf("/") + 1),
+  region: typeof outputs.arn === "string" ? outputs.arn.split(":")[3] : undefined,
+  isExternal: Boolean(external),
   // The reference is `URN::ID`.
   provider: provider?.split("::").at(-2),
   isProtected: Boolean(protect),
   inputs: inputs ?? {},
+  outputs,
   dependencies: dependencies ?? [],
 });

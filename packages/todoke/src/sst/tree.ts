@@ -6,6 +6,7 @@ import { warnOfSstMismatch } from "./insides.ts";
 
 interface TreeNode {
   readonly __protect?: unknown;
+  readonly __aliases?: $util.Input<string>[];
   readonly __transformations?: $util.ResourceTransformation[];
   readonly __parentResource?: $util.Resource;
   readonly __childResources?: ReadonlySet<$util.Resource>;
@@ -15,7 +16,7 @@ const asTreeNode = (resource: unknown): TreeNode => asObject(resource);
 
 export interface Declared {
   readonly name: string;
-  readonly resource: object;
+  readonly resource: $util.Resource;
 }
 
 /** Everything that the app has declared so far. @param resource any resource of the app */
@@ -30,8 +31,20 @@ export function listDeclaredResources(resource: $util.Resource): Declared[] {
   return resources.map((declared) => ({ name: $util.resourceName(declared), resource: declared }));
 }
 
+export const findParent = (resource: $util.Resource): $util.Resource | undefined =>
+  asTreeNode(resource).__parentResource;
+
+/** False if Pulumi no longer shows the parents, children and aliases of its resources. */
+export const isInTree = (resource: $util.Resource): boolean =>
+  listDescendants(findRoot(resource)).includes(resource) &&
+  Array.isArray(asTreeNode(resource).__aliases);
+
+/** The URNs from the option `aliases`. */
+export const readAliases = (resource: $util.Resource): $util.Input<string>[] =>
+  asTreeNode(resource).__aliases ?? [];
+
 function findRoot(resource: $util.Resource): $util.Resource {
-  const parent = asTreeNode(resource).__parentResource;
+  const parent = findParent(resource);
   return parent ? findRoot(parent) : resource;
 }
 
@@ -50,6 +63,13 @@ export function detectProtection(resource: object): "protected" | "unprotected" 
   return __protect ? "unknown" : "unprotected";
 }
 
+/** A resource with its arguments and options, while its constructor runs. */
+export interface Child {
+  readonly resource: $util.Resource;
+  readonly props: $util.Inputs;
+  readonly opts: $util.CustomResourceOptions;
+}
+
 /**
  * Changes the children that `parent` declares from now on, after each `$transform` of the app.
  * The option `transformations` would come before those.
@@ -57,19 +77,25 @@ export function detectProtection(resource: object): "protected" | "unprotected" 
  * @param type such as `aws:sqs/queue:Queue`
  * @returns false if Pulumi has no place for the change. The caller must warn if `change` is never called
  */
-export function transformLast<Args extends object>(
+export function transformChildLast(
   parent: object | undefined,
   type: string,
-  change: (args: Args) => Args,
+  change: (child: Child) => $util.ResourceTransformationResult,
 ): boolean {
   const { __transformations } = asTreeNode(parent);
   if (!Array.isArray(__transformations)) return false;
-  __transformations.push((child) =>
-    // The type says which arguments it has.
-    child.type === type ? { props: change(child.props as Args), opts: child.opts } : undefined,
-  );
+  __transformations.push((child) => (child.type === type ? change(child) : undefined));
   return true;
 }
+
+/** The same for a change of the arguments only. */
+export const transformLast = <Args extends object>(
+  parent: object | undefined,
+  type: string,
+  change: (args: Args) => Args,
+): boolean =>
+  // The type says which arguments it has.
+  transformChildLast(parent, type, ({ props, opts }) => ({ props: change(props as Args), opts }));
 
 /**
  * Replaces a list whose value is not known yet with an empty one. That happens in `sst diff`, which

@@ -42,6 +42,7 @@ export interface Account {
   deploy(...options: readonly string[]): Promise<Deployment>;
   /** Runs `sst diff`. The result has the resources that it could plan. */
   diff(...options: readonly string[]): Promise<Deployment>;
+  refresh(...options: readonly string[]): Promise<Deployment>;
   /** What the last `sst deploy` or `sst remove` has done, also if a test has run it itself. */
   lastChange(): Pick<Deployment, "resources" | "removed">;
   /** What SST's CLI keeps in Parameter Store and S3: names, and paths with the bucket. */
@@ -114,6 +115,7 @@ export async function openAccount(app: string, { hasOwnSst = false } = {}): Prom
     stored: aws.stored,
     deploy: (...options) => run("deploy", options),
     diff: (...options) => run("diff", options),
+    refresh: (...options) => run("refresh", options),
     addExisting: (inputs) => writeFileSync(join(existing, inputs.name), JSON.stringify(inputs)),
     close() {
       aws.stop();

@@ -9,6 +9,7 @@ import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { isDeepStrictEqual } from "node:util";
 import { type Resource, region } from "@todoke/testing/iam/resource";
+import { aliasesOf } from "./aliases.ts";
 import { startBuildCache } from "./builds.ts";
 import { lookUp, outputsOf } from "./provider.ts";
 import { refusalToRemove, removedFrom, updatedInputs } from "./replacement.ts";
@@ -65,10 +66,12 @@ const config = (): Record<string, string> =>
   );
 
 /**
- * @param isPreview for `sst diff`. It saves no state, and the outputs of a new resource are unknown
- * @returns the exit code of `pulumi up` or `pulumi preview`
+ * @param command `preview` is for `sst diff`. It saves no state, and the outputs of a new resource are
+ * unknown. `refresh` runs the configuration in the same way, and removes nothing
+ * @returns the exit code of `pulumi up`, `pulumi preview` or `pulumi refresh`
  */
-async function deploy(isPreview: boolean): Promise<number> {
+async function deploy(command: string | undefined): Promise<number> {
+  const isPreview = command === "preview" || command === "refresh";
   const stack = option("--stack");
   const [organization, project = "", stage = ""] = stack.split("/");
   const main = /^main: (.*)$/m.exec(readFileSync("Pulumi.yaml", "utf8"))?.[1] ?? "";
@@ -99,6 +102,10 @@ async function deploy(isPreview: boolean): Promise<number> {
     `urn:pulumi:${stage}::${project}::pulumi:providers:${type.split(":")[0]}::default_${request.getVersion().replaceAll(".", "_")}::0`;
   const regionOf = (request: Message): string =>
     resources.get(request.getProvider().replace(/::[^:]*$/, ""))?.inputs.region ?? region;
+  /** The former URN of each resource that an alias has found. */
+  const renamed = new Map<string, string>();
+  /** Pulumi begins to delete when the program says that it has finished. */
+  let hasFinished = false;
   const monitor = await serve("resource", "ResourceMonitorService", {
     supportsFeature: ({ request }) => {
       // Without these, inputs arrive as plain values.
@@ -113,10 +120,13 @@ async function deploy(isPreview: boolean): Promise<number> {
     },
     registerResource: ({ request }) => {
       const { urn, type, name } = identify(request);
-      const old = before.find((one) => one.urn === urn);
+      const urns = [urn, ...aliasesOf(request, urn, renamed.get(request.getParent()))];
+      const old = urns.map((wanted) => before.find((one) => one.urn === wanted)).find(Boolean);
+      if (old && old.urn !== urn) renamed.set(urn, old.urn);
       const wanted = plain(request.getObject());
       const place: string = wanted.region ?? regionOf(request);
-      const updated = old && updatedInputs(old, wanted, place, request.getIgnorechangesList());
+      const [ignored, forced] = [request.getIgnorechangesList(), request.getReplaceonchangesList()];
+      const updated = old && updatedInputs(old, wanted, place, ignored, forced);
       const inputs = updated ?? wanted;
       const created = old && updated ? old.created : now;
       const outputs = request.getCustom() ? outputsOf({ type, name, inputs }, place) : {};
@@ -124,6 +134,7 @@ async function deploy(isPreview: boolean): Promise<number> {
       const id = isProvider ? (old?.id ?? randomUUID()) : outputs.id;
       const parent = resources.get(request.getParent());
       const options = {
+        parent: request.getParent(),
         protect: request.hasProtect() ? request.getProtect() : parent?.protect === true,
         retain: request.hasRetainondelete() ? request.getRetainondelete() : parent?.retain === true,
         ignoreChanges: request.getIgnorechangesList(),
@@ -165,7 +176,10 @@ async function deploy(isPreview: boolean): Promise<number> {
     registerStackTransform: nothing,
     registerStackInvokeTransform: nothing,
     registerResourceHook: nothing,
-    signalAndWaitForShutdown: nothing,
+    signalAndWaitForShutdown: () => {
+      hasFinished = true;
+      return nothing();
+    },
   });
   let root = "";
   const engine = await serve("engine", "EngineService", {
@@ -218,7 +232,9 @@ async function deploy(isPreview: boolean): Promise<number> {
       emit({ diagnosticEvent: { message, color: "never", severity } });
   }
   const all = [...resources.values()];
-  const removed = status === 0 ? removedFrom(before, all) : [];
+  const current = all.map((one) => ({ ...one, urn: renamed.get(one.urn) ?? one.urn }));
+  const deletes = (status === 0 || hasFinished) && command !== "refresh";
+  const removed = deletes ? removedFrom(before, current) : [];
   // AWS sees only what a deploy creates or changes.
   const isUnchanged = ({ urn, inputs }: Resource) =>
     isDeepStrictEqual(
@@ -321,5 +337,5 @@ if (command === "version") {
 } else if (command === "destroy") {
   destroy();
 } else {
-  process.exitCode = await deploy(command === "preview");
+  process.exitCode = await deploy(command);
 }

@@ -43,6 +43,7 @@ export const isCode = ({ type }: Resource): boolean =>
  * replacement gets the new name.
  *
  * @param region that of its provider. Another one replaces the resource
+ * @param replaceOnChanges the option of that name
  * @returns the inputs after an update in place, or undefined if the resource must be replaced
  * @see https://github.com/pulumi/pulumi/blob/master/pkg/resource/deploy/step_generator.go
  */
@@ -51,12 +52,15 @@ export function updatedInputs(
   wanted: Resource["inputs"],
   region: string,
   ignoreChanges: readonly string[],
+  replaceOnChanges: readonly string[] = [],
 ): Resource["inputs"] | undefined {
   const kept = ignoreChanges.map((name) => [name, old.inputs[name]]);
   const inputs = { ...wanted, ...Object.fromEntries(kept) };
   const isSame = (name: string) => isDeepStrictEqual(inputs[name], old.inputs[name]);
   const isMoved = (old.outputs.region ?? region) !== region;
-  return !isMoved && (REPLACING_INPUTS[old.type] ?? []).every(isSame) ? inputs : undefined;
+  const forced = replaceOnChanges.includes("*") ? Object.keys(inputs) : replaceOnChanges;
+  const replacing = [...(REPLACING_INPUTS[old.type] ?? []), ...forced];
+  return !isMoved && replacing.every(isSame) ? inputs : undefined;
 }
 
 /** The resources of the previous deploy that this one has removed or replaced. */

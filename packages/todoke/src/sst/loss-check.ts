@@ -1,0 +1,159 @@
+// Compares what the app declares with the stage's last deploy, and tells the gate what would be lost.
+import { findDeployed, noteAliases } from "./identity.ts";
+import { warnOfSstMismatch } from "./insides.ts";
+import { createLossGate } from "./loss-gate.ts";
+import {
+  describeLostWork,
+  findDeployedInbox,
+  findLostInbox,
+  holdsWork,
+  type Loss,
+  type PlannedInbox,
+} from "./losses.ts";
+import { findReplacingChange } from "./replacement.ts";
+import { type DeployedResource, readDeployed } from "./state.ts";
+import { type Child, isInTree, listDeclaredResources, transformChildLast } from "./tree.ts";
+
+const QUEUE = "aws:sqs/queue:Queue";
+const TABLE = "aws:dynamodb/table:Table";
+
+/** An empty list, which makes a resource wait until it is known to lose nothing. */
+type Dependencies = $util.Output<$util.Resource[]>;
+
+export interface LossCheck {
+  /** @returns an output that resolves when the component's resources may change */
+  addComponent(component: $util.Resource, remove: readonly string[]): $util.Output<undefined>;
+  /**
+   * Call it before SST declares the queue of AWS.
+   *
+   * @param findFifo gives the queue's type, if its argument has to wait for the component's topic
+   */
+  watchQueue(queue: $util.Resource | undefined, findFifo: () => unknown): void;
+  /** Call it right after the table's constructor. */
+  watchTable(table: sst.aws.Dynamo): void;
+  /**
+   * @param owner the component for the consumer, and the queue of AWS for a subscriber
+   * @returns an output that resolves when the function may get this inbox
+   */
+  watchInbox(reader: string, owner: $util.Resource, inbox: sst.aws.Dynamo): Dependencies;
+}
+
+let ofApp: LossCheck | undefined;
+
+/** @returns the app's one check, or undefined if this command or this stage is not checked */
+export function getLossCheck(component: $util.Resource): LossCheck | undefined {
+  // `sst refresh` runs the configuration too, but changes no resource.
+  if ($app.removal === "remove" || $cli.command === "refresh") return undefined;
+  const deployed = readDeployed();
+  if (deployed === undefined || !isInTree(component)) {
+    warnOfSstMismatch(
+      "Todoke cannot compare this deploy with the last one, so nothing was checked. Run sst diff, and make sure that it deletes and replaces no queue or table.",
+    );
+    return undefined;
+  }
+  if (deployed.some(holdsWork)) ofApp ??= createLossCheck(component, deployed.filter(holdsWork));
+  return ofApp;
+}
+
+interface Plan {
+  readonly old: DeployedResource | undefined;
+  /** The argument that replaces `old`. */
+  readonly change: string | undefined;
+}
+
+function createLossCheck(
+  anyResource: $util.Resource,
+  holders: readonly DeployedResource[],
+): LossCheck {
+  const missing = new Set(holders);
+  const changes: Loss[] = [];
+  const gate = createLossGate(() => {
+    if (missing.size > 0) noteDeclared();
+    return [...[...missing].map((old) => describeLostWork(old)), ...changes];
+  });
+
+  // The app can also take over a queue with an alias, or make its own a child of the component.
+  const noted = new WeakSet<$util.Resource>();
+  function noteDeclared(): void {
+    for (const { resource } of listDeclaredResources(anyResource)) {
+      if (noted.has(resource) || ![QUEUE, TABLE].includes($util.resourceType(resource))) continue;
+      noted.add(resource);
+      gate.waitFor(findDeployed(resource).apply((old) => old && missing.delete(old)));
+    }
+  }
+
+  /** Records the loss, if there is one. @returns the dependencies of what would cause it */
+  function holdFor(fact: $util.Output<Loss | undefined>): Dependencies {
+    const recorded = fact.apply((loss) => {
+      if (loss) changes.push(loss);
+    });
+    gate.waitFor(recorded);
+    return $output({ recorded, fact }).apply(({ fact: loss }) =>
+      loss ? gate.pass(({ name }) => name === loss.name) : [],
+    );
+  }
+
+  const plans = new WeakMap<object, { child: Child; plan: $util.Output<Plan> }>();
+  /** The inboxes of the functions, which must not be replaced while their loss is refused. */
+  const inboxHolds = new WeakMap<object, Dependencies>();
+
+  function watch(parent: object | undefined, type: string, findOverrides = () => ({})): void {
+    transformChildLast(parent, type, ({ resource, props, opts }) => {
+      noteAliases(resource, opts);
+      const child = { resource, props: { ...props, ...findOverrides() }, opts };
+      // The resource's constructor must finish first.
+      const plan = $output(Promise.resolve(resource)).apply(() => makePlan(child));
+      plans.set(resource, { child, plan });
+      const loss = plan.apply(({ old, change }) =>
+        old && change && holdsWork(old) ? describeLostWork(old, change) : undefined,
+      );
+      const dependsOn = $output([holdFor(loss), parent && inboxHolds.get(parent)]).apply(() => []);
+      return { props, opts: $util.mergeOptions(opts, { dependsOn }) };
+    });
+  }
+
+  /** The plan of a supplied table is known only if SST has not declared that table yet. */
+  function planInbox(inbox: sst.aws.Dynamo): $util.Output<PlannedInbox> {
+    const existing = (name: $util.Input<string>) => $output({ kind: "existing" as const, name });
+    return inbox.nodes.table.apply((table): $util.Input<PlannedInbox> => {
+      const { child, plan } = plans.get(table) ?? {};
+      if (child === undefined || plan === undefined) return existing(inbox.name);
+      if (child.opts.import) return existing(child.opts.import);
+      return plan.apply(({ old, change }): $util.Input<PlannedInbox> => {
+        if (old && !change) return existing(old.awsName);
+        const isRestored = child.props.restoreSourceName ?? child.props.restoreSourceTableArn;
+        return { kind: isRestored ? "restored" : "empty" };
+      });
+    });
+  }
+
+  return {
+    addComponent(component, remove) {
+      gate.allow(remove);
+      // A new component can be a renamed one, so each loss concerns it.
+      return findDeployed(component)
+        .apply((old) => gate.pass((loss) => !old || loss.component === old.urn))
+        .apply(() => undefined);
+    },
+    watchQueue(queue, findFifo) {
+      watch(queue, QUEUE, () => ({ fifoQueue: findFifo() }));
+    },
+    watchTable: (table) => watch(table, TABLE),
+    watchInbox(reader, owner, inbox) {
+      watch(inbox, TABLE);
+      const loss = findDeployed(owner).apply((old) => {
+        const before = old && findDeployedInbox(old);
+        return before && planInbox(inbox).apply((after) => findLostInbox(reader, before, after));
+      });
+      const dependencies = holdFor($output(loss));
+      inboxHolds.set(inbox, dependencies);
+      return dependencies;
+    },
+  };
+}
+
+function makePlan(child: Child): $util.Output<Plan> {
+  return findDeployed(child.resource).apply((old) =>
+    $output({ old, change: old && findReplacingChange(old, child) }),
+  );
+}
