@@ -31,7 +31,15 @@ const refusedAtOnce: Record<string, [code: string, message: string]> = {
   ],
   "an unknown option of alerts": [
     'new Todoke("Typo", { ...base, alerts: { slack: hook, lang: "ja" } })',
-    "Typo: alerts.lang is unknown",
+    "Typo: unknown argument alerts.lang (did you mean language?)",
+  ],
+  "a misspelled argument of the component": [
+    'new Todoke("Fifi", { ...base, fifi: true })',
+    "Fifi: unknown argument fifi (did you mean fifo?)",
+  ],
+  "a misspelled argument of a subscriber": [
+    'orders.subscribe("Attempts", { handler, maxAttemps: 3 })',
+    "Attempts: unknown argument maxAttemps (did you mean maxAttempts?)",
   ],
   "an unknown language": [
     'new Todoke("Language", { ...base, alerts: { slack: hook, language: "jp" } })',

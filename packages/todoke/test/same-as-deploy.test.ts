@@ -42,7 +42,7 @@ const configuration = `export default $config({
       },
       tables: [billing],
       retentionDays: 7,
-      fifi: true,
+      fifi: undefined,
       alerts: { topic: new sst.aws.SnsTopic("Alerts"), language: "ja" },
       dashboard: false,
       transform: {
@@ -50,7 +50,7 @@ const configuration = `export default $config({
         sweeper: { environment: { TEAM: "billing" } },
       },
     });
-    orders.subscribe("Mail", { handler: "src/mail.handler", types: ["paid"], tables: [prices], maxAttemps: 3 });
+    orders.subscribe("Mail", { handler: "src/mail.handler", types: ["paid"], tables: [prices], attempts: 3 });
     new sst.aws.Function("Hook", {
       handler: "src/hook.handler", url: true, link: [orders, settings, new sst.aws.Bucket("Files")],
     });
@@ -134,7 +134,7 @@ test.each([
 test("both warn of the same unknown arguments, with their lines", () => {
   const warnings = [
     "Warning: Orders: unknown argument fifi (did you mean fifo?) (at sst.config.ts:20)",
-    "Warning: Mail: unknown argument maxAttemps (did you mean maxAttempts?) (at sst.config.ts:36)",
+    "Warning: Mail: unknown argument attempts (did you mean maxAttempts?) (at sst.config.ts:36)",
   ];
   expect(deployment.said.match(/Warning: .*/g)).toEqual(warnings);
   expect(local.output().match(/Warning: .*/g)).toEqual(warnings);

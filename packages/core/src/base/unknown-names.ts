@@ -24,6 +24,21 @@ export function findNearestName(name: string, known: readonly string[]): string 
   return near.toSorted((a, b) => a.distance - b.distance)[0]?.knownName;
 }
 
+/**
+ * Whether `name` is a known name with a slip of the fingers: another case, two swapped letters, or
+ * one letter that is wrong, missing or extra. Unlike `findNearestName`, it is strict enough for names
+ * that another library may add later: `roleArn` is near `role`, but it is no typing error.
+ */
+export function isTypingError(name: string, known: readonly string[]): boolean {
+  const typed = name.toLowerCase();
+  const withSwap = (index: number) =>
+    typed.slice(0, index) + typed.charAt(index + 1) + typed.charAt(index) + typed.slice(index + 2);
+  const swaps = Array.from(typed, (_, index) => withSwap(index));
+  return known
+    .map((knownName) => knownName.toLowerCase())
+    .some((other) => leven(typed, other) <= 1 || swaps.includes(other));
+}
+
 /** The names in `options` that `known` lacks. A value that is not an object has none. */
 export const findUnknownNames = (options: unknown, known: object): string[] =>
   typeof options === "object" && options !== null && !Array.isArray(options)

@@ -16,11 +16,9 @@ export interface AlertSettings {
 
 export type AlertWording = Pick<AlertSettings, "language" | "timeZone">;
 
-const KEYS = ["slack", "topic", "language", "timeZone"];
-
 /**
- * Checks the component's argument `alerts`. Its type is `unknown`, because SST runs a configuration
- * without checking its types.
+ * Checks the values in the component's argument `alerts`. Its type is `unknown`, because SST runs a
+ * configuration without checking its types.
  *
  * @param typeOf SST's name for the type of a resource, such as `sst.aws.SnsTopic`
  * @returns an error message, if it is invalid
@@ -33,8 +31,6 @@ export function findAlertsFault(
   if ((slack === undefined) === (topic === undefined)) {
     return 'alerts needs either slack or topic. For example: alerts: { slack: new sst.Secret("AlertWebhook") }';
   }
-  const unknown = Object.keys(asObject(alerts)).find((key) => !KEYS.includes(key));
-  if (unknown !== undefined) return `alerts.${unknown} is unknown. Use ${KEYS.join(", ")}.`;
   if (slack !== undefined && typeOf(slack) !== "sst.sst.Secret") {
     return "alerts.slack is not a secret. Pass the result of new sst.Secret(…), and set the webhook's URL with sst secret set.";
   }

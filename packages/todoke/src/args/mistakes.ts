@@ -3,8 +3,10 @@
 
 import { asObject } from "@todoke/core/base/object";
 import {
+  findMisspelledNames,
   findNearestName,
   findUnknownNames,
+  isTypingError,
   withNearestNames,
 } from "@todoke/core/base/unknown-names";
 import { findQuickRetriesFault } from "@todoke/core/subscriber/delivery";
@@ -53,28 +55,42 @@ export const knownNames = {
   subscriberTransform: { ...readerTransform, ...toNameSet("queue", "inbox") },
 };
 
-/** The known names of each object in the arguments, by its path. */
-type Shape = Readonly<Record<string, object>>;
+/** One object in the arguments. */
+interface ArgumentObject {
+  readonly known: object;
+  /** Todoke passes the object on to SST, whose later versions can have more arguments. */
+  readonly goesToSst: boolean;
+}
+
+/** Each object in the arguments, by its path. */
+type Shape = Readonly<Record<string, ArgumentObject>>;
+
+const ofTodoke = (known: object): ArgumentObject => ({ known, goesToSst: false });
+const ofSst = (known: object): ArgumentObject => ({ known, goesToSst: true });
+
+const buildFunctionShape = (path: string, known: object): Shape => ({
+  [path]: ofSst(known),
+  [`${path}.nodejs`]: ofSst(knownNames.nodejs),
+  [`${path}.transform`]: ofSst(knownNames.readerTransform),
+});
 
 const COMPONENT: Shape = {
-  "": knownNames.component,
-  consumer: knownNames.reader,
-  "consumer.nodejs": knownNames.nodejs,
-  "consumer.transform": knownNames.readerTransform,
-  dashboard: knownNames.dashboard,
-  "dashboard.router": knownNames.router,
-  "dashboard.jwt": knownNames.jwt,
-  alerts: knownNames.alerts,
-  transform: knownNames.transform,
-  "transform.consumer": knownNames.function,
-  "transform.sweeper": knownNames.function,
-  "transform.api": knownNames.function,
+  "": ofTodoke(knownNames.component),
+  ...buildFunctionShape("consumer", knownNames.reader),
+  dashboard: ofTodoke(knownNames.dashboard),
+  "dashboard.router": ofSst(knownNames.router),
+  "dashboard.jwt": ofTodoke(knownNames.jwt),
+  alerts: ofTodoke(knownNames.alerts),
+  transform: ofTodoke(knownNames.transform),
+  ...buildFunctionShape("transform.consumer", knownNames.function),
+  ...buildFunctionShape("transform.sweeper", knownNames.function),
+  ...buildFunctionShape("transform.api", knownNames.function),
 };
 
 const SUBSCRIBER: Shape = {
-  "": knownNames.subscriber,
-  nodejs: knownNames.nodejs,
-  transform: knownNames.subscriberTransform,
+  "": ofSst(knownNames.subscriber),
+  nodejs: ofSst(knownNames.nodejs),
+  transform: ofSst(knownNames.subscriberTransform),
 };
 
 /** The object in which a valid argument belongs, if the app has put it into the wrong one. */
@@ -86,27 +102,52 @@ function findRightPlace(path: string, name: string): string | undefined {
   return undefined;
 }
 
-function listUnknownArguments(args: unknown, shape: Shape): string[] {
-  return Object.entries(shape).flatMap(([path, known]) => {
+interface UnknownArgument {
+  /** Its path, with the name or the place that was probably meant. */
+  readonly description: string;
+  readonly isRefused: boolean;
+}
+
+function listUnknownArguments(args: unknown, shape: Shape): UnknownArgument[] {
+  return Object.entries(shape).flatMap(([path, { known, goesToSst }]) => {
     const steps = path.split(".").filter(Boolean);
     const nested = steps.reduce(
       (parent, step) => (isPlain(parent) ? parent[step] : undefined),
       args,
     );
-    return (isPlain(nested) ? findUnknownNames(nested, known) : []).map((name) => {
+    if (!isPlain(nested)) return [];
+    const refused = findMisspelledNames(nested, known).filter(
+      (name) => !goesToSst || isTypingError(name, Object.keys(known)),
+    );
+    return findUnknownNames(nested, known).map((name) => {
       const place = shape === COMPONENT ? findRightPlace(path, name) : undefined;
       const prefix = steps.map((step) => `${step}.`).join("");
-      return place === undefined
-        ? `unknown argument ${prefix}${withNearestNames([name], known)}`
-        : `unknown argument ${prefix}${name} (it belongs in ${place})`;
+      const description =
+        place === undefined
+          ? `${prefix}${withNearestNames([name], known)}`
+          : `${prefix}${name} (it belongs in ${place})`;
+      return { description, isRefused: refused.includes(name) };
     });
   });
 }
 
-export const listComponentWarnings = (args: unknown): string[] =>
-  listUnknownArguments(args, COMPONENT);
-export const listSubscriberWarnings = (args: unknown): string[] =>
-  listUnknownArguments(args, SUBSCRIBER);
+/** Names all refused arguments at once, so that the app needs only one more attempt. */
+function findUnknownArgumentFault(args: unknown, shape: Shape): string | undefined {
+  const refused = listUnknownArguments(args, shape).filter(({ isRefused }) => isRefused);
+  if (refused.length === 0) return undefined;
+  const list = refused.map(({ description }) => description).join(", ");
+  return refused.length === 1
+    ? `unknown argument ${list}. It would have no effect, so correct it or remove it.`
+    : `unknown arguments ${list}. They would have no effect, so correct them or remove them.`;
+}
+
+const listWarnings = (args: unknown, shape: Shape): string[] =>
+  listUnknownArguments(args, shape)
+    .filter(({ isRefused }) => !isRefused)
+    .map(({ description }) => `unknown argument ${description}`);
+
+export const listComponentWarnings = (args: unknown): string[] => listWarnings(args, COMPONENT);
+export const listSubscriberWarnings = (args: unknown): string[] => listWarnings(args, SUBSCRIBER);
 
 /**
  * For the arguments of the app's own function. A later SST may have more arguments, so only near
@@ -133,6 +174,8 @@ export const formatNotATable = (index: number): string =>
 
 /** @returns what makes `new Todoke` impossible, if anything */
 export function findComponentFault(args: unknown): string | undefined {
+  const unknownFault = findUnknownArgumentFault(args, COMPONENT);
+  if (unknownFault) return unknownFault;
   const { consumer, tables, retentionDays, quickRetries, remove } = asObject(args);
   if (typeof consumer !== "string" && asObject(consumer).handler === undefined) {
     return 'consumer needs the path of a handler, such as consumer: "src/consumer.handler".';
@@ -147,6 +190,8 @@ export function findComponentFault(args: unknown): string | undefined {
 
 /** @returns what makes `subscribe` impossible, if anything */
 export function findSubscriberFault(args: unknown): string | undefined {
+  const unknownFault = findUnknownArgumentFault(args, SUBSCRIBER);
+  if (unknownFault) return unknownFault;
   const { handler, tables } = asObject(args);
   if (handler !== undefined) return findTablesFault(tables);
   const path = JSON.stringify(typeof args === "string" ? args : "src/mail.handler");

@@ -290,12 +290,6 @@ describe("a transform", () => {
 });
 
 test.each([
-  ["consumer: handler, fifi: true", "Orders: unknown argument fifi (did you mean fifo?)"],
-  [
-    "consumer: handler, dashboard: { jwt: { issuers: 1 } }",
-    "dashboard.jwt.issuers (did you mean issuer?)",
-  ],
-  ["consumer: handler, link: []", "link (it belongs in consumer: { handler, … })"],
   ["consumer: { handler, tables: [] }", "consumer.tables (it belongs in new Todoke itself)"],
   ["consumer: { handler, timeout: '1 minute' }", "it belongs in transform.consumer"],
   ["consumer: { handler, link: new sst.Secret('A', 'a') }", "link must be a list"],
@@ -304,12 +298,21 @@ test.each([
   ["consumer: { handler, copyFiles: [{ from: 'mails' }] }", "names mails, which does not exist"],
   ["consumer: { handler, copyFiles: [{ from: 'src', to: '../src' }] }", "cannot copy to ../src"],
   ["consumer: handler, maximumConcurrency: limit", "limit is not defined, and is no provider"],
-  ["consumer: handler }).subscribe('Mail', { handler, maxAttemps: 3", "did you mean maxAttempts?"],
+  ["consumer: handler }).subscribe('Mail', { handler, roleArn: 'a'", "unknown argument roleArn"],
   ["consumer: handler }); new Todoke('Orders', { consumer: handler", "this name is used twice"],
 ])("{ %s } runs with a warning that has its line", async (args, warning) => {
   const { warnings } = await read(`new Todoke("Orders", { ${args} });`);
   expect(warnings).toEqual([expect.stringContaining(warning)]);
   expect(warnings[0]).toMatch(/\(at sst.config.ts:5\)$/);
+});
+
+test.each([
+  ["consumer: handler, fifi: true", "Orders: unknown argument fifi (did you mean fifo?)"],
+  ["consumer: handler }).subscribe('Mail', { handler, maxAttemps: 3", "did you mean maxAttempts?"],
+])("{ %s } is refused with its line", async (args, message) => {
+  const error = await read(`new Todoke("Orders", { ${args} });`).catch((thrown) => thrown);
+  expect(error.message).toContain(message);
+  expect(error.message).toMatch(/\(at sst.config.ts:5\)$/);
 });
 
 describe("a mistake", () => {
@@ -628,10 +631,7 @@ test("two subscribers with one name get a warning", async () => {
 });
 
 test.each([
-  [
-    "new Todoke('Orders', { consumr: handler })",
-    /did you mean consumer\?.*\nOrders: consumer needs .*ts:5\)$/,
-  ],
+  ["new Todoke('Orders', { consumr: handler })", /did you mean consumer\?.*ts:5\)$/],
   [
     "new Todoke('Orders', { consumer: handler, tables: new sst.aws.Dynamo('A', keys) })",
     /tables must be a list.*ts:5\)$/,
