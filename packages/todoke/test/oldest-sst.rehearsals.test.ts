@@ -43,9 +43,7 @@ afterAll(() => {
 });
 
 test("the manual states that version", () => {
-  expect(readDocsPage("getting-started.md")).toContain(
-    `SST ${oldest.replace(/\.0$/, "")} or a later`,
-  );
+  expect(readDocsPage("getting-started.md")).toContain(`SST ${oldest} or a later`);
 });
 
 test("it deploys, and consumer, subscriber, sweeper and API run", async () => {
@@ -67,6 +65,18 @@ test("it deploys, and consumer, subscriber, sweeper and API run", async () => {
     .toMatchObject({ count: { N: "1" } });
   await deployed.invoke("InvoicesSweeperHandler", {});
   expect(await deployed.request("", "/api/v1/readyz")).toMatchObject({ statusCode: 200 });
+});
+
+test("only the URL of a dashboard without a router is public, and not its function", async () => {
+  writeConfiguration(
+    app,
+    'new Todoke("Orders", { consumer: handler, dashboard: { router: false } });',
+  );
+  const { resources } = await aws.deploy("--stage", "direct");
+  const invocations = ofType(resources, "lambda/permission:Permission")
+    .map(({ inputs }) => inputs)
+    .filter(({ action }) => action === "lambda:InvokeFunction");
+  expect(invocations).toMatchObject([{ principal: "*", invokedViaFunctionUrl: true }]);
 });
 
 test("subscribers may link their producers, the options reach every part, and equal names are refused", async () => {

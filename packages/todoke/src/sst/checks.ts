@@ -102,13 +102,27 @@ function findTablesFault({
   return index < 0 ? undefined : formatNotATable(index);
 }
 
+/** The manifest's `peerDependencies` has the same version. */
+const OLDEST_SST = "4.2.6";
+
+/**
+ * An older SST gives a public function URL a permission that lets any AWS account invoke the function
+ * directly, with an event of its choice. pnpm and Yarn only warn of a peer's version, so the manifest
+ * is not enough.
+ */
+function checkSstVersion(): void {
+  const file = resolve($cli.paths.platform, "version");
+  const version = existsSync(file) ? readFileSync(file, "utf8").trim() : "";
+  // A snapshot or a development build of SST has no release number, so its age is not known.
+  if (!/^[1-9]\d*\.\d+\.\d+$/.test(version)) return;
+  if (version.localeCompare(OLDEST_SST, "en", { numeric: true }) >= 0) return;
+  throw new VisibleError(
+    `Todoke needs SST ${OLDEST_SST} or later, and this is ${version}. It can let any AWS account invoke the dashboard's function. Install the newest sst@4.`,
+  );
+}
+
 export function checkArgs(name: string, args: TodokeArgs<undefined>): void {
-  // pnpm only warns of a peer's version, so an app can have an SST that the manifest does not allow.
-  if (!sst.aws.CronV2) {
-    throw new VisibleError(
-      "This SST has no sst.aws.CronV2, so Todoke cannot schedule its sweeper. Install the newest sst@4.",
-    );
-  }
+  checkSstVersion();
   const fault =
     findComponentFault(args) ??
     (args.alerts && findAlertsFault(args.alerts, findResourceType)) ??
