@@ -14,11 +14,21 @@ import { expectWired, wiring, writeConfiguration } from "./wiring-app.ts";
 // The manual's example beside the oldest SST that the manifest allows, with that version's own CLI.
 
 const manifest = JSON.parse(readFileSync(join(repository, "package.json"), "utf8"));
-const oldest: string = manifest.peerDependencies.sst.replace("^", "");
+const required: string = manifest.peerDependencies.sst.replace("^", "");
 
 const app = mkdtempSync(join(tmpdir(), "todoke-oldest-sst-"));
+let oldest: string;
 let aws: Account;
+
+/** The registry does not have every release of SST. */
+async function findOldestPublished(): Promise<string> {
+  const listed = await run(app, `npm view "sst@^${required}" version --json --loglevel=error`);
+  const versions: string[] = JSON.parse(listed);
+  return versions.reduce((a, b) => (a.localeCompare(b, "en", { numeric: true }) < 0 ? a : b));
+}
+
 beforeAll(async () => {
+  oldest = await findOldestPublished();
   writeInto(app, "package.json", `{ "type": "module", "dependencies": { "sst": "${oldest}" } }`);
   const libraries = block("getting-started.md", "npm install electrodb").trim();
   await run(app, `${libraries} --prefer-offline "${await packedFile()}"`);
@@ -43,7 +53,7 @@ afterAll(() => {
 });
 
 test("the manual states that version", () => {
-  expect(readDocsPage("getting-started.md")).toContain(`SST ${oldest} or a later`);
+  expect(readDocsPage("getting-started.md")).toContain(`SST ${required} or a later`);
 });
 
 test("it deploys, and consumer, subscriber, sweeper and API run", async () => {
