@@ -315,6 +315,24 @@ test("each discard of dead letters warns that rows may be in Postgres", async ()
   expect(await readDialog(notifications, "Discard 1 …")).not.toContain("Postgres");
 });
 
+test("a dead letter whose rows are in Postgres is discarded only with the checkbox", async () => {
+  await putFailures(system.clients.dynamodb, [
+    { ...buildFailure("half-done"), reason: "notification_missing" },
+  ]);
+  await untilOpen(1);
+  const page = await open("/dead-letters");
+  async function discard(force: boolean): Promise<void> {
+    await page.getByRole("button", { name: "Discard 1 …" }).click();
+    await page.getByLabel("Also discard those").setChecked(force);
+    await page.getByLabel("To confirm, type exactly: discard 1").fill("discard 1");
+    await confirm(page, "The customer was told", "Discard 1");
+  }
+  await discard(false);
+  await says(jobsOf(page), "1 left open, because of rows in Postgres");
+  await discard(true);
+  await untilOpen(0);
+});
+
 test("a discard needs a typed confirmation, and can be undone", async () => {
   await send(["{", "{}{", "}"]);
   await untilOpen(3);

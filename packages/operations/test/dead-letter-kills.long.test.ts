@@ -137,7 +137,7 @@ async function runJob(action: "dead_letters.redrive" | "dead_letters.discard", n
   };
   // Enough time to store the job, and too little to start it.
   const { id } = await createJob(
-    { action, letters, reason: "kills", rate_per_second: 50 },
+    { action, letters, force: false, reason: "kills", rate_per_second: 50 },
     admin,
     undefined,
     () => 4_999,

@@ -24,6 +24,37 @@ function store(...ids: readonly string[]) {
   return storeFailures(failures, () => 60_000, world.context);
 }
 
+test("a discard leaves a dead letter whose rows are in Postgres open, unless it has force", async () => {
+  const failures = [
+    { ...buildFailure("plain"), id: "plain" },
+    { ...buildFailure("missing"), id: "missing", reason: "notification_missing" },
+    { ...buildFailure("committed"), id: "committed", facts: { case: "may_be_committed" } },
+  ] as const;
+  await storeFailures(failures, () => 60_000, world.context);
+  world.time.ahead += 1_000;
+  const discard = (request: object) =>
+    world.post("/jobs", { action: "dead_letters.discard", rate_per_second: 200, ...request });
+  const listOpenIds = async () =>
+    (await world.get("/dead-letters/list")).items
+      .map(({ message_id }: { message_id: string }) => message_id)
+      .toSorted();
+
+  expect(await discard({ letters: { kind: "dead_letter" } })).toMatchObject({
+    state: "done",
+    outcomes: [
+      { outcome: "needs_force", count: 2 },
+      { outcome: "discarded", count: 1 },
+    ],
+  });
+  const letters = { message_ids: ["missing", "committed"] };
+  expect((await discard({ letters })).outcomes).toEqual([{ outcome: "needs_force", count: 2 }]);
+  expect(await listOpenIds()).toEqual(["committed", "missing"]);
+
+  const forced = await discard({ letters, force: true });
+  expect(forced.outcomes).toEqual([{ outcome: "discarded", count: 2 }]);
+  expect(await listOpenIds()).toEqual([]);
+});
+
 /** What an operator confirms. Time passes while the dialog is open. */
 async function see(count?: number) {
   const { headers } = await world.ask("GET /dead-letters");

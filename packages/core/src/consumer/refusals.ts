@@ -98,15 +98,15 @@ export async function countWaits(entries: readonly Entry[], context: Context): P
   if (waiting.length === 0) return;
   const waits = await context.waits.count(waiting, context.now, context.timeLeft);
   const hasRecorded = entries.some(({ outcome }) => outcome?.kind === "recorded");
-  for (const [index, { event, reason, detail, thrown }] of waiting.entries()) {
+  for (const [index, { event, reason, detail, facts, thrown }] of waiting.entries()) {
     event.wait = waits[index];
     // This batch may have recorded the awaited event after this try. So an event whose wait has
     // just ended gets one more try.
     const getsLastTry = hasRecorded && reason !== "commit_unknown" && !event.wait?.wasOver;
     if (event.wait?.isCutShort)
-      event.outcome = toRefused({ reason, detail: `${CUT_SHORT}. ${detail}`, thrown });
+      event.outcome = toRefused({ reason, detail: `${CUT_SHORT}. ${detail}`, facts, thrown });
     else if (event.wait?.isOver && !getsLastTry)
-      event.outcome = toRefused({ reason, detail, thrown });
+      event.outcome = toRefused({ reason, detail, facts, thrown });
     else event.outcome = { ...createRetry(reason, detail), thrown };
   }
 }
@@ -120,7 +120,8 @@ function findWaitReason({ outcome, record }: Entry) {
     (outcome.why === "not_yet" || outcome.why === "commit_unknown")
   ) {
     const { why: reason, error: detail = "", waitSeconds = 0, thrown } = outcome;
-    return { reason, detail, waitSeconds, thrown };
+    const facts = reason === "not_yet" ? outcome.facts : undefined;
+    return { reason, detail, waitSeconds, facts, thrown };
   }
   // On a standard queue, the event that creates a missing row may still be on its way.
   if (outcome?.kind === "refused" && outcome.reason === "row_missing" && !isFifo(record))

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { eventOf } from "../../test/receive.ts";
 import { createRetry } from "../recording/outcome.ts";
 import type { PreparedEvent, SqlResult } from "../recording/prepared-event.ts";
+import { countWaits } from "./refusals.ts";
 import { checkEarlierCommit } from "./sql-part.ts";
 
 /** Its SQL function changes the payload, reads a field of the message, and gives the notification. */
@@ -56,7 +57,7 @@ const withSql = { kind: "prepared", event: { sql: {} } };
 const mayBeCommitted = expect.stringMatching(/^An earlier delivery has probably committed.*taken$/);
 
 test.each([
-  [withoutSql, { kind: "refused", reason: "definition_failed" }],
+  [withoutSql, { reason: "definition_failed", facts: { case: "may_be_committed" } }],
   [
     { kind: "refused", detail: "taken" },
     { detail: mayBeCommitted, facts: { case: "may_be_committed" } },
@@ -75,6 +76,18 @@ test.each([
     ).result;
   expect(await check(async () => true)).toMatchObject(checked);
   expect(await check(async () => false)).toBe(result);
+});
+
+test("an event that has waited in vain after an earlier commit is marked as a dead letter too", async () => {
+  const decision = { guards: [], result: createRetry("not_yet", "NotYet: taken") };
+  const run = { sqlCommits: { has: async () => true } };
+  const entry = { outcome: (await checkEarlierCommit("e", decision, Object(run))).result };
+  await countWaits([Object(entry)], Object({ waits: { count: async () => [{ isOver: true }] } }));
+  expect(entry.outcome).toMatchObject({
+    kind: "refused",
+    reason: "not_yet",
+    facts: { case: "may_be_committed" },
+  });
 });
 
 test("if the note of an earlier commit cannot be read, the event is retried", async () => {

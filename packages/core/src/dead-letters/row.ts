@@ -66,6 +66,8 @@ export interface JobResult {
    * is sent to the event queue.
    *
    * `came_back`: the redriven dead letter has failed again.
+   *
+   * `needs_force`: a discard has left it open, because its rows are probably in Postgres.
    */
   readonly outcome:
     | Resolution
@@ -73,6 +75,7 @@ export interface JobResult {
     | "came_back"
     | "conflict"
     | "discarded"
+    | "needs_force"
     | "restored"
     | "expired"
     | "not_found"

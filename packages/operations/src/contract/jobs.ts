@@ -127,6 +127,13 @@ export const JobBody = z
     z.object({
       action: z.literal("dead_letters.discard").describe("For admins."),
       letters: selection.refine(hasCondition, NEEDS_CONDITION),
+      force: z
+        .boolean()
+        .default(false)
+        .describe(
+          "Also discard dead letters whose rows are in Postgres: those with the `reason` `notification_missing`, or the `error_case` `may_be_committed`. " +
+            "Their rows stay, and their notifications are never published.",
+        ),
       ...common,
     }),
     z.object({
@@ -158,6 +165,7 @@ export const JobOutcome = z
     "moved",
     "came_back",
     "discarded",
+    "needs_force",
     "restored",
     "expired",
     "not_sent",
@@ -170,6 +178,7 @@ export const JobOutcome = z
       "It stays open with `moved` (queued, and the result is still shown if it arrives after the job's end) " +
       "and `came_back` (it failed again, and has the new reason). " +
       "`discarded`, `restored`: the action was carried out. `expired`: it cannot be restored, because its body was deleted. " +
+      "`needs_force`: it was not discarded and stays open, because its rows are probably in Postgres. " +
       "`sent`: SNS or the subscriber's queue accepted the notification. `not_sent`: that queue did not. " +
       "In a replay, `ignored` means skipped. " +
       "A republish can also have `still_pending` (publishing failed, and the sweeper retries), `already_sent` (it needs `force`) " +

@@ -96,6 +96,7 @@ const UNSUCCESSFUL_OUTCOMES = [
   "split",
   "moved",
   "not_sent",
+  "needs_force",
   "expired",
   "not_found",
   "still_pending",

@@ -7,6 +7,7 @@ import { createSignal, Show, untrack } from "solid-js";
 import { Button, type ButtonProps } from "../../components/button.tsx";
 import { Id } from "../../components/values.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
+import { Checkbox } from "../../forms/fields.tsx";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, startJob } from "../activity/jobs.tsx";
 import { OrderWarning } from "../activity/preview-view.tsx";
@@ -102,6 +103,7 @@ function JobDialog(props: Props & { action: Request["action"]; onClose: () => vo
     );
   }
   const [rate, setRate] = createSignal<Rate>(isSendAction(action) ? 50 : 200);
+  const [force, setForce] = createSignal(false);
   const words = untrack(t).deadLetters;
   const { body, bodyForOne } = words.dialogs[action];
   const title = untrack(() => formatAction(action, props));
@@ -117,8 +119,9 @@ function JobDialog(props: Props & { action: Request["action"]; onClose: () => vo
       onClose={onClose}
       act={async (reason, idempotency) => {
         const confirmed = countedAt === undefined ? undefined : { at: countedAt, count };
+        const request = { letters, confirmed, reason, rate_per_second: rate() };
         await startJob(
-          { action, letters, confirmed, reason, rate_per_second: rate() },
+          isDiscard ? { ...request, action, force: force() } : { ...request, action },
           idempotency,
         );
         onStarted?.();
@@ -128,7 +131,11 @@ function JobDialog(props: Props & { action: Request["action"]; onClose: () => vo
       {name && <Id whole text={name} />}
       <p>{count === 1 ? bodyForOne : body}</p>
       <Show when={isDiscard && props.kind === "dead_letter"}>
-        <PostgresWarning isLikely={causes.some(hasRowsInPostgres)} />
+        <PostgresWarning
+          isLikely={causes.some(hasRowsInPostgres)}
+          force={force()}
+          onForce={setForce}
+        />
       </Show>
       <Show when={isDiscard && props.kind === "undelivered"}>
         <p class="caution">{words.leavesNoReceipt}</p>
@@ -149,13 +156,21 @@ const hasRowsInPostgres = ({ reason, error_case }: Cause): boolean =>
 /**
  * The API does not know whether the app uses Postgres, and after a crash, a dead letter with any
  * reason can have committed rows there. So each discard has the first sentence. The rest is folded,
- * unless a cause says that such rows are likely.
+ * unless a cause says that such rows are likely. The checkbox is always there, because the page may
+ * not have loaded every cause of the selection.
  */
-function PostgresWarning(props: { isLikely: boolean }): JSX.Element {
+function PostgresWarning(props: {
+  isLikely: boolean;
+  force: boolean;
+  onForce: (isOn: boolean) => void;
+}): JSX.Element {
   return (
     <details class={["postgres-warning", { caution: props.isLikely }]} open={props.isLikely}>
       <summary>{t().deadLetters.rowsMayBeWritten}</summary>
       <p>{t().deadLetters.rowsMayBeWrittenBody}</p>
+      <Checkbox checked={props.force} onChange={props.onForce}>
+        {t().deadLetters.discardCommitted}
+      </Checkbox>
     </details>
   );
 }

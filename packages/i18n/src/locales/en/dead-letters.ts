@@ -371,6 +371,8 @@ export const words = {
     rowsMayBeWritten: "If the app writes to Postgres, rows may already be committed.",
     rowsMayBeWrittenBody:
       "This is always so with “Stored notification missing”, and can happen after a crash or an outage. A discard leaves those rows, and publishes no notification. Look for the event id in todoke_receipts first.",
+    discardCommitted:
+      "Also discard those whose rows are probably in Postgres. Otherwise they stay open.",
     leavesNoReceipt:
       "A discard leaves no receipt, and does not undo Repeat handler. If you send these events again later, the handler runs.",
     verdicts: {
@@ -436,6 +438,7 @@ export const words = {
       split: "split into new dead letters",
       came_back: "failed again",
       discarded: "discarded",
+      needs_force: "left open, because of rows in Postgres",
       restored: "restored",
       expired: "expired",
       not_sent: "not sent",

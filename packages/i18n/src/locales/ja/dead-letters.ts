@@ -339,6 +339,8 @@ export const words: typeof english = {
     rowsMayBeWritten: "Postgres に書き込むアプリでは、業務データがコミット済みの場合があります。",
     rowsMayBeWrittenBody:
       "「保存した通知がない」は必ずコミット済みで、ほかの原因でもクラッシュや障害の後には起こり得ます。破棄してもそのデータは残り、通知は送信されません。先に todoke_receipts でイベント ID を確認してください。",
+    discardCommitted:
+      "Postgres にコミット済みとみられるものも破棄する（チェックしない場合、それらは破棄されずに残ります）",
     leavesNoReceipt:
       "破棄してもレシートは作られず、強制再実行も取り消されません。後でこのイベントを再送すると、ハンドラーが実行されます。",
     verdicts: {
@@ -404,6 +406,7 @@ export const words: typeof english = {
       split: "個別のデッドレターに分割",
       came_back: "再び失敗",
       discarded: "破棄",
+      needs_force: "Postgres にコミット済みとみられるため破棄せず",
       restored: "復元",
       expired: "期限切れ",
       not_sent: "送信できず",
