@@ -238,6 +238,9 @@ export interface TodokeDashboardArgs<Missing = never> {
    * host, which is right only for a router that serves nothing else. The deploy fails if one of the
    * app's sites has the same address, but it cannot see the routes of other apps and stages.
    *
+   * Unless that router has `protection`, the function's URL is public too, and requests without a
+   * token use the account's Lambda concurrency.
+   *
    * On that router, set `errorCachingMinTtl: 0` for the codes 500, 502, 503 and 504. Otherwise
    * CloudFront repeats an error for ten seconds.
    *
