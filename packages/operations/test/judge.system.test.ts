@@ -184,6 +184,12 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
     "consumer#paused",
   ],
   [
+    "result_dropped",
+    () => ({ probed: { ...NOT_PROBED, dropsResult: true } }),
+    "A wrapper drops the consumer's result",
+    "wrapper",
+  ],
+  [
     "all_ignored",
     (now) => ({
       deployedAt: began,
@@ -437,13 +443,16 @@ describe.each(examples)("%s", (code, change, title, subject) => {
   });
 
   test(subject ? "has one alert and one end, also across an upgrade" : "has no alert", () => {
-    const alerts = alertsOf([change, healthy]);
+    // Only a deploy fixes a wrapper.
+    const fixed: Change =
+      code === "result_dropped" ? (now) => ({ deployedAt: isoTime(now) }) : healthy;
+    const alerts = alertsOf([change, fixed]);
     if (subject === undefined) return expect(alerts).toEqual(["", ""]);
     expect(alerts).toEqual([`problem ${subject}`, `over ${subject}`]);
     const open = createAlerts({
       [subject]: { state: "reported", severity: "critical", title, href: "/", since: BEGAN },
     });
-    expect(alertsOf([change, healthy], open)).toEqual(["", `over ${subject}`]);
+    expect(alertsOf([change, fixed], open)).toEqual(["", `over ${subject}`]);
   });
 
   test("is judged the same from a frozen copy in JSON", () => {
@@ -529,7 +538,7 @@ test("what needs action and has no alarm of its own fires ActionNeeded", () => {
     new Set([
       ...["all_ignored", "type_ignored", "all_rolled_back", "no_database", "commit_unknown"],
       ...["type_missed", "subscriber_missing", "not_yet", "sweeper_paused"],
-      ...["webhooks_unknown", "alerts_failing"],
+      ...["webhooks_unknown", "alerts_failing", "result_dropped"],
       // Only the fault that recurs, and the pause.
       ...["not_recording", "load_failing"],
     ]),

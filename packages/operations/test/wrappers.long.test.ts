@@ -83,3 +83,18 @@ test("a wrapper that accepts no probe causes no problem, and is not probed again
   await probe(waiting);
   await expect.poll(() => batchSizes).toEqual([0, 0, 1]);
 });
+
+test.each(["dropsResult", "readsFirstAndDrops"])(
+  "the overview names a wrapper that drops the result: %s",
+  async (wrapper) => {
+    const { ask } = await start(wrapper);
+    expect((await ask("/overview")).causes).toEqual([
+      { code: "result_dropped", severity: "critical" },
+    ]);
+  },
+);
+
+test("a wrapper that returns early for an empty batch causes no problem", async () => {
+  const { ask } = await start("skipsEmpty");
+  expect(await ask("/overview")).toMatchObject({ causes: [] });
+});

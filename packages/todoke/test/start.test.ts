@@ -196,7 +196,7 @@ describe("--once", () => {
     const messages = [priced(5), priced(6), priced(7)];
     const { status, stdout } = await startWith({ "src/events.ts": forgetful }, messages);
     expect(stdout).toMatch(
-      /because of 1 mistake in your app:\n {2}priced: write\(\) .*returned nothing.*\(at src\/events\.ts:7\)\n/,
+      /found 1 mistake in your app:\n {2}priced: write\(\) .*returned nothing.*\(at src\/events\.ts:7\)\n/,
     );
     expect(status).toBe(1);
   });
@@ -205,7 +205,7 @@ describe("--once", () => {
     const update = `{ TableName: Resource.Prices.name, Key: { pk: "a" }, UpdateExpression: "SET a = :a" }`;
     const invalid = events.replace("check(version);", `return [{ Update: ${update} }];`);
     const { status, stdout } = await startWith({ "src/events.ts": invalid }, [priced(5)]);
-    expect(stdout).toMatch(/because of 1 mistake in your app:\n {2}priced: .*UpdateExpression/);
+    expect(stdout).toMatch(/found 1 mistake in your app:\n {2}priced: .*UpdateExpression/);
     expect(status).toBe(1);
   });
 
@@ -321,6 +321,24 @@ describe("a wrapper", () => {
       status: 2,
       stderr: expect.stringMatching(REFUSAL),
     });
+  });
+
+  test("that drops the result fails the run, although no message has failed", async () => {
+    const dropping = (source: string) =>
+      `${source.replace("export const handler", "const inner")}
+      export const handler = async (event, context) => { await inner(event, context); };`;
+    write("sst.config.ts", configuration);
+    write("src/events.ts", dropping(events));
+    write("src/audit.ts", dropping(subscriber("Audit")));
+    // A handler of the app's own has no result of Todoke that it could drop.
+    write("src/mail.ts", "export const handler = async () => {};");
+    const { status, stdout, stderr } = await start("--fifo --json");
+    expect(JSON.parse(stdout).mistakes).toEqual([
+      expect.stringContaining("A wrapper drops the result of the consumer of Shop,"),
+      expect.stringContaining("A wrapper drops the result of the subscriber Audit,"),
+    ]);
+    expect(stderr.match(/A wrapper drops/g)).toHaveLength(2);
+    expect(status).toBe(1);
   });
 
   test("with three parameters runs where the app has chosen Node 22", async () => {

@@ -33,6 +33,7 @@ test("only the files of core's hooks folder hook into Node", () => {
       'subscribe("http.client.request.created"',
     ],
     "core/src/hooks/earlier-clock.ts": ["globalThis.Date ="],
+    "core/src/hooks/handler-calls.ts": ["node:diagnostics_channel"],
     "core/src/hooks/inside-step.ts": storage,
     "core/src/hooks/promises.ts": ["node:v8"],
     "core/src/hooks/sql-caller.ts": [

@@ -119,11 +119,12 @@ export async function runOnce(
     systems.map((system) => countUndelivered(system, undeliveredBefore)),
   );
   const undeliveredWithRows = sum(undelivered.map(({ withRows }) => withRows));
-  const mistakes = new Set(
-    [...(await readMistakes(systems))].flatMap(([id, text]) =>
+  const mistakes = new Set([
+    ...[...(await readMistakes(systems))].flatMap(([id, text]) =>
       mistakesBefore.has(id) ? [] : text,
     ),
-  );
+    ...systems.flatMap((system) => system.listWrapperMistakes()),
+  ]);
   return {
     sent: messagesWithCopies.length,
     ...addAccounts(countsOfParts),

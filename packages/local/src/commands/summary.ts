@@ -172,7 +172,7 @@ const MAX_MISTAKES = 10;
 function formatMistakes(mistakes: readonly string[], command: string): string {
   const omitted = mistakes.length - MAX_MISTAKES;
   return [
-    `Todoke has refused work because of ${formatCount(mistakes.length, "mistake")} in your app:`,
+    `Todoke has found ${formatCount(mistakes.length, "mistake")} in your app:`,
     ...mistakes.slice(0, MAX_MISTAKES).map((text) => `  ${printable(text, 600)}`),
     ...(omitted > 0 ? [`  and ${omitted} more`] : []),
     `To see the events on the dashboard, run ${command}.`,

@@ -6,6 +6,7 @@
  * @see https://docs.aws.amazon.com/lambda/latest/dg/runtimes-api.html
  * @see https://docs.aws.amazon.com/lambda/latest/dg/nodejs-context.html
  */
+import { subscribe } from "node:diagnostics_channel";
 import { flushCompileCache } from "node:module";
 import { pathToFileURL } from "node:url";
 import { format } from "node:util";
@@ -24,6 +25,12 @@ const report = (report) => new Promise((resolve) => sendToParent(report, resolve
 
 // The channel closes when the parent stops this worker, or dies.
 process.on("disconnect", () => process.exit(0));
+
+// The consumer and the subscribers publish here: see `announceHandlerCall`.
+let hasCalledTodoke = false;
+subscribe("todoke:handler-called", () => {
+  hasCalledTodoke = true;
+});
 
 // Functions see the local system's moved clock. `Date` is replaced before the handler is loaded,
 // because the handler may keep a reference to `Date.now`.
@@ -134,6 +141,7 @@ async function invoke({ requestId, event, traceHeader, deadline, aheadMillisecon
   process.env.TODOKE_CLOCK_AHEAD_MS = String(ahead);
   if (traceHeader === undefined) delete process.env._X_AMZN_TRACE_ID;
   else process.env._X_AMZN_TRACE_ID = traceHeader;
+  hasCalledTodoke = false;
   const before = process.cpuUsage();
   const context = createContext(requestId, deadline);
   const { result: outcome, findOpen } = await trackRequests(() => tryHandler(event, context));
@@ -160,7 +168,9 @@ function hasFailed(outcome) {
 
 async function tryHandler(event, context) {
   try {
-    return { kind: "returned", json: serialise(await callHandler(event, context)) };
+    const json = serialise(await callHandler(event, context));
+    const isDropped = hasCalledTodoke && !Array.isArray(JSON.parse(json)?.batchItemFailures);
+    return { kind: "returned", json, ...(isDropped && { isDropped }) };
   } catch (error) {
     return { kind: "threw", error: toHandlerError(error) };
   }

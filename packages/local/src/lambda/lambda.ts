@@ -53,9 +53,16 @@ export interface HandlerError {
   readonly stackTrace: readonly string[];
 }
 
+interface Returned {
+  readonly kind: "returned";
+  readonly cpuMicroseconds: number;
+  /** The function has called a handler of Todoke, and has not returned its `batchItemFailures`. */
+  readonly isDropped?: true;
+}
+
 /** `cpuMicroseconds` is the user and system time of the invocation. */
 export type InvocationOutcome =
-  | { readonly kind: "returned"; readonly value: unknown; readonly cpuMicroseconds: number }
+  | (Returned & { readonly value: unknown })
   | { readonly kind: "threw"; readonly error: HandlerError; readonly cpuMicroseconds: number }
   | { readonly kind: "timed-out" }
   | { readonly kind: "crashed" };
@@ -142,7 +149,7 @@ export type Report =
   | { readonly kind: "init-failed"; readonly error: HandlerError }
   | UncaughtReport
   /** The child serialises the result, because that can fail in Lambda's runtime too. */
-  | { readonly kind: "returned"; readonly json: string; readonly cpuMicroseconds: number }
+  | (Returned & { readonly json: string })
   | { readonly kind: "threw"; readonly error: HandlerError; readonly cpuMicroseconds: number };
 
 /** Lambda's limit: https://docs.aws.amazon.com/lambda/latest/dg/lambda-runtime-environment.html */

@@ -190,6 +190,18 @@ async function startFunctions(
   const readers: QueueReader[] = [];
   const pools = new Map<string, Pool>();
   const stoppedChains = watchStoppedChains(onProblem);
+  const wrapperMistakes = new Set<string>();
+  /** The messages are still deleted, as on Lambda. */
+  const reportDroppedResult = (name: string) => {
+    const declaredName = toDeclaredName(name);
+    const owner =
+      name === functionNames.consumer
+        ? `the consumer of ${componentNameOf(component)}`
+        : `the subscriber ${component.subscribers[declaredName]?.shownAs ?? declaredName}`;
+    const mistake = `A wrapper drops the result of ${owner}, so Lambda deletes failed messages. Await the handler, and return its result.`;
+    if (!wrapperMistakes.has(mistake)) onProblem(mistake);
+    wrapperMistakes.add(mistake);
+  };
   const subscriberFaults = createSubscriberFaults({
     random: () => Math.random(),
     kill,
@@ -248,6 +260,7 @@ async function startFunctions(
         onAnswer({ outcome, worker }) {
           subscriberFaults.onAnswer(worker.name);
           if (outcome.kind === "threw") log.writeFailure(describeError(outcome.error), name);
+          if (outcome.kind === "returned" && outcome.isDropped) reportDroppedResult(name);
           return undefined;
         },
         chains: {
@@ -335,6 +348,8 @@ async function startFunctions(
     /** The errors of a subscriber's latest starts, if it has not started since. */
     failedStartsOf: (subscriber: string): readonly unknown[] =>
       pools.get(toSubscriberFunctionName(subscriber))?.failedStarts ?? [],
+    /** One text for each function whose wrapper has dropped its result. */
+    listWrapperMistakes: (): string[] => [...wrapperMistakes],
     /** Whether a chain of events was stopped as a loop. */
     hasStoppedChain: () => stoppedChains.hasAny,
     /** Ends the pauses and delays of messages that this time covers. */

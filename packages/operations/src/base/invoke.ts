@@ -4,7 +4,12 @@ import { InvokeCommand, type LambdaClient } from "@aws-sdk/client-lambda";
 import { errorName } from "@todoke/core/base/errors";
 import { parseJson } from "@todoke/core/base/json";
 import { asObject } from "@todoke/core/base/object";
-import { type Probe, probeEvent } from "@todoke/core/telemetry/probe";
+import { PROBE_REACHED, type Probe, probeEvent } from "@todoke/core/telemetry/probe";
+
+interface ProbeTarget {
+  readonly lambda: LambdaClient;
+  readonly name: string;
+}
 
 export interface ProbeRequest {
   readonly probe?: Probe | undefined;
@@ -36,7 +41,7 @@ export type Invoked =
  * @throws the SDK's error if Lambda did not run the function
  */
 export async function sendProbe(
-  target: { readonly lambda: LambdaClient; readonly name: string },
+  target: ProbeTarget,
   { probe = {}, fields, withRecord, abortSignal }: ProbeRequest,
 ): Promise<Invoked> {
   async function invoke(event: object): Promise<Invoked> {
@@ -50,7 +55,10 @@ export async function sendProbe(
     const answer = parseJson(Payload?.transformToString() ?? "");
     if (!FunctionError) return { kind: "answered", answer };
     const { errorType = "Error", errorMessage = "" } = asObject(answer);
-    return { kind: "failed", error: `${errorType}: ${errorMessage}` };
+    const error = `${errorType}: ${errorMessage}`;
+    // This error is the expected answer to `identify`, so the probe is not repeated.
+    if (error.includes(PROBE_REACHED)) return { kind: "answered", answer: PROBE_REACHED };
+    return { kind: "failed", error };
   }
 
   const event = probeEvent(probe, withRecord === true);
@@ -71,6 +79,28 @@ export async function sendProbe(
   // a record.
   const isSameError = withoutIds(other.error) === withoutIds(second.error);
   return isSameError ? second : { kind: "rejected", error: second.error };
+}
+
+/** Todoke's handlers answer every probe with this list, as they do every batch. */
+export const hasBatchResponse = (answer: unknown): boolean =>
+  Array.isArray(asObject(answer).batchItemFailures);
+
+/**
+ * Whether a probe gets through to Todoke's handler. Ask this after an answer without a batch response.
+ * If it does, the app's wrapper drops the handler's result, and Lambda deletes failed messages. If it
+ * does not, the function may be correct: a wrapper can return early for an empty batch, and a
+ * subscriber can be any handler.
+ *
+ * Only an error passes such a wrapper, so `true` costs the function one failed invocation.
+ *
+ * @throws the SDK's error if Lambda did not run the function
+ */
+export async function reachesHandler(
+  target: ProbeTarget,
+  request: Pick<ProbeRequest, "withRecord" | "abortSignal">,
+): Promise<boolean> {
+  const invoked = await sendProbe(target, { ...request, probe: { identify: true } });
+  return invoked.kind === "answered" && invoked.answer === PROBE_REACHED;
 }
 
 /** With these errors of `sendProbe`, Lambda cannot run the function for SQS either. */

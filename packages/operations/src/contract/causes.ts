@@ -58,6 +58,7 @@ export interface AlertRule {
    * - `waiting`: as `flow`, and the dead letters that the waits have become are closed.
    * - `recording`: events are recorded.
    * - `closing`: all dead letters of the group are handled or discarded, also those that have moved.
+   * - `deploy`: the consumer was deployed after the problem began.
    * - `absence`: nothing more. Use it only if the overview fails when the cause's facts cannot be read.
    * - `silence`: as `absence`, but only an operator's mark shows that it is fixed.
    */
@@ -68,6 +69,7 @@ export interface AlertRule {
     | "waiting"
     | "recording"
     | "closing"
+    | "deploy"
     | "absence"
     | "silence";
 }
@@ -98,6 +100,14 @@ const rows = {
     rank: 30,
     page: "/",
     alert: { about: "consumer", name: "paused", endsWith: "flow" },
+  },
+  result_dropped: {
+    part: "consumer",
+    mark: "losing",
+    rank: 32,
+    page: "/",
+    alert: { about: "wrapper", endsWith: "deploy" },
+    isOfSingleEvents: true,
   },
   webhook_refused: {
     part: "none",
@@ -362,6 +372,8 @@ export const causeMeanings: Readonly<Record<CauseCode, string>> = {
   not_recording: "the consumer is stalled, or `source` fails",
   consumer_paused: "the consumer is paused, or was just resumed",
   dev_not_running: "the consumer needs `sst dev`, which is stopped",
+  result_dropped:
+    "a wrapper drops the result of the consumer's handler, so Lambda deletes failed messages",
   webhook_refused: "`webhook` has not accepted requests that have a signature or a token",
   all_ignored: "the consumer has ignored every event since a deploy",
   type_ignored: "only a wildcard ignores a type that used to be recorded",

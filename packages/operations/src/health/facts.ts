@@ -96,6 +96,8 @@ export interface Probed {
    * the consumer has `dev: false`, a stopped `sst dev` shows only as stalled subscribers.
    */
   readonly isDevStopped: boolean;
+  /** The app's wrapper around the consumer does not return the list of failed messages. */
+  readonly dropsResult: boolean;
 }
 
 export const NOT_PROBED: Probed = {
@@ -103,6 +105,7 @@ export const NOT_PROBED: Probed = {
   recovered: {},
   isKnown: true,
   isDevStopped: false,
+  dropsResult: false,
 };
 
 export interface NewestRow {

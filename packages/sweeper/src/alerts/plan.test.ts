@@ -158,3 +158,12 @@ test("a consumer that finds no commit gets one alert, and one when that is over"
   const runs = [drops, drops, drops, {}, {}];
   expect(runs.flatMap((one) => run(one))).toEqual(["problem rollbacks", "over rollbacks"]);
 });
+
+test("a dropped result is over only after a deploy, because a new sweeper does not probe for it", () => {
+  const run = createRuns();
+  const drops = consumer("flowing", "result_dropped", "critical");
+  const [sameCode, deployed] = [{ deployed_at: at(-5) }, { deployed_at: at(5) }];
+  const runs = [drops, drops, sameCode, sameCode, sameCode];
+  expect(runs.flatMap((one) => run(one))).toEqual(["problem wrapper"]);
+  expect([deployed, deployed].flatMap((one) => run(one))).toEqual(["over wrapper"]);
+});

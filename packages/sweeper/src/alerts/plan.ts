@@ -390,6 +390,8 @@ function isOver(
         !isOpen(owner) &&
         (known.followed?.hasUnconfirmed || seen.missedGroups.get(owner) !== "incomplete")
       );
+    case "deploy":
+      return Date.parse(seen.overview.deployed_at ?? "") > known.since;
     case "absence":
     case "silence":
       return true;

@@ -29,8 +29,13 @@ export function createScheduledOverview(context: HealthContext): () => Promise<O
   const prober = createProber(context);
   // Under `sst dev`, a probe waits long for a machine that may be off.
   const mayProbe = !context.consumer?.live;
-  const probe: Prober = async (consumerState) =>
-    mayProbe && consumerState.isHeldUp ? prober(consumerState) : NOT_PROBED;
+  let probed = NOT_PROBED;
+  const probe: Prober = async (consumerState) => {
+    // A consumer whose failed messages are deleted is not held up for long, and an alert needs two runs.
+    const isNeeded = consumerState.isHeldUp || probed.dropsResult;
+    probed = mayProbe && isNeeded ? await prober(consumerState) : NOT_PROBED;
+    return probed;
+  };
   const openMemory = createOverviewMemory(context, { savesIdle: true });
   const cache = createCache(context.clock);
   return async () => {

@@ -25,3 +25,9 @@ export const needsCity = wrap((event) => parseFirstBody(event).shipTo.city);
 export const readsAll = wrap(({ Records }) =>
   Records.map(({ body }) => JSON.parse(body).shipTo.city),
 );
+
+export const dropsResult: Handler = async (...args) => void (await readsAll(...args));
+export const readsFirstAndDrops: Handler = async (...args) => void (await readsFirst(...args));
+/** It is correct, although it answers a probe as `dropsResult` does. */
+export const skipsEmpty: Handler = (event, ...rest) =>
+  event.Records.length === 0 ? undefined : handler(event, ...rest);

@@ -3,14 +3,15 @@
 import type { LambdaClient } from "@aws-sdk/client-lambda";
 import { errorName, errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
-import {
-  PROBE_REACHED,
-  type Probe,
-  type ProbeAnswer,
-  type Reach,
-} from "@todoke/core/telemetry/probe";
+import type { ProbeAnswer, Reach } from "@todoke/core/telemetry/probe";
 import { isDevStubResponse } from "@todoke/operations/base/dev-stub";
-import { type Invoked, isCannotRunError, sendProbe } from "@todoke/operations/base/invoke";
+import {
+  hasBatchResponse,
+  type Invoked,
+  isCannotRunError,
+  reachesHandler,
+  sendProbe,
+} from "@todoke/operations/base/invoke";
 import type { Check } from "@todoke/operations/contract";
 import {
   type Finding,
@@ -51,20 +52,12 @@ export async function probeFunction(
   lambda: LambdaClient,
 ): Promise<Probed> {
   const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
-  const send = (probe: Probe) => sendProbe({ lambda, name }, { probe, withRecord, abortSignal });
-  /**
-   * The consumer, whose `withRecord` is a boolean, is always Todoke's handler. A subscriber may be
-   * any handler, so it gets the probe `identify`. Todoke's handler answers that by throwing
-   * `PROBE_REACHED`, which also passes a wrapper that drops the result.
-   */
-  async function isTodokeHandler(): Promise<boolean> {
-    if (withRecord !== "never") return true;
-    const invoked = await send({ identify: true });
-    return invoked.kind !== "answered" && invoked.error.includes(PROBE_REACHED);
-  }
+  const target = { lambda, name };
+  const request = { probe: { check: true, queueUrl }, withRecord, abortSignal };
+  const isTodokeHandler = () => reachesHandler(target, { withRecord, abortSignal });
   try {
     const probe = async () =>
-      interpretProbeResult(await send({ check: true, queueUrl }), isTodokeHandler);
+      interpretProbeResult(await sendProbe(target, request), isTodokeHandler);
     const first = await probe();
     // A small function can use up a call's time limit on its cold start alone.
     const wasSlow = first.answer?.reach?.some(({ error }) => error?.startsWith("TimeoutError"));
@@ -105,7 +98,7 @@ async function interpretProbeResult(
   const { reach, postgres } = answer;
   // If Todoke's handler has run, and the answer has neither `reach` nor a batch response, the app's
   // wrapper around that handler has dropped its result.
-  if (reach === undefined && !("batchItemFailures" in answer) && (await isTodokeHandler())) {
+  if (reach === undefined && !hasBatchResponse(answer) && (await isTodokeHandler())) {
     return toResult(
       failure("Its wrapper drops the result, so Lambda deletes failed messages.", WRAPPER_REMEDY),
     );

@@ -167,7 +167,7 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   missed: {
     title: "Missed by the subscriber",
     means:
-      "The subscriber has no receipt, and no message is left to retry. The cause can be a purged queue, a filter, a deleted subscription or a short rollback.",
+      "The subscriber has no receipt, and no message is left to retry. The cause can be a purged queue, a filter, a deleted subscription, a short rollback, or a wrapper that drops the handler's result.",
     action: "Use Send again. If the loss was intended, use Discard.",
   },
   handler_removed: {

@@ -63,6 +63,7 @@ export const words = {
       resuming: "Resuming",
       retrying: "Retrying",
       ignoring: "Ignores all",
+      losing: "Loses failed events",
       dropping: "Finds no commit",
       slow: "Slow",
       catchingUp: "Catching up",

@@ -162,6 +162,12 @@ export const words = {
         sweeperPaused: "Resume it when the pause is no longer needed.",
       },
       byCause: {
+        result_dropped: () => ({
+          title: "A wrapper drops the consumer's result",
+          effect: "Lambda deletes each message that needs a retry, so its event is lost. ",
+          advice:
+            "Pause the consumer. Make the wrapper await the handler and return its result, and deploy. The producer must then send the lost events again.",
+        }),
         all_ignored: ({ since }: Details) => ({
           title: "All events are ignored",
           effect: `Events were recorded until the deploy of ${since}, and none since. `,

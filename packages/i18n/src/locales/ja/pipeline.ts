@@ -62,6 +62,7 @@ export const words: typeof english = {
       resuming: "再開の処理中",
       retrying: "再試行中",
       ignoring: "すべて無視",
+      losing: "失敗したイベントが消失",
       dropping: "コミットなし",
       slow: "遅れぎみ",
       catchingUp: "順次送信中",

@@ -161,6 +161,12 @@ export const words: typeof english = {
         sweeperPaused: "一時停止が不要になったら再開してください。",
       },
       byCause: {
+        result_dropped: () => ({
+          title: "ラッパーがコンシューマーの戻り値を返していません",
+          effect: "再試行が必要なメッセージを Lambda が削除するため、そのイベントは失われます。",
+          advice:
+            "コンシューマーを一時停止し、ラッパーがハンドラーを await して戻り値を返すように修正してデプロイしてください。失われたイベントは送信元から再送してください。",
+        }),
         all_ignored: ({ since }) => ({
           title: "すべてのイベントが無視されています",
           effect: `${since} のデプロイ以降、1 件も記録されていません。`,

@@ -1,3 +1,4 @@
+import { PROBE_REACHED } from "@todoke/core/telemetry/probe";
 import { expect, test } from "vitest";
 import { createProber } from "./prober.ts";
 
@@ -100,4 +101,31 @@ test("a failure is forgotten after minutes of probes without an answer", async (
   await probeAt(2);
   expect((await probeAt(3)).failing).toHaveLength(1);
   expect(await probeAt(4)).toMatchObject({ isKnown: false, failing: [] });
+});
+
+test("a wrapper that drops the result fails only one probe, and its fix is noticed", async () => {
+  let now = 0;
+  let answer: object | null = null;
+  let failures = 0;
+  const toPayload = (value: unknown) => ({ transformToString: () => JSON.stringify(value) });
+  async function send({ input }: { input: { Payload: string } }) {
+    if (!JSON.parse(input.Payload).todokeProbe.identify) return { Payload: toPayload(answer) };
+    failures += 1;
+    return { FunctionError: "Unhandled", Payload: toPayload({ errorMessage: PROBE_REACHED }) };
+  }
+  const probe = createProber(
+    Object({
+      consumer: { lambda: { send }, name: "Consumer" },
+      dynamodb: { send: async () => ({}) },
+      tables: {},
+      clock: () => now,
+    }),
+  );
+  const dropsAt = async (minute: number) => {
+    now = minute * 60_000;
+    return (await probe({ hasMessages: false, deployedAt: "once" })).dropsResult;
+  };
+  expect([await dropsAt(1), await dropsAt(2), failures]).toEqual([true, true, 1]);
+  answer = { batchItemFailures: [] };
+  expect(await dropsAt(3)).toBe(false);
 });

@@ -1,5 +1,5 @@
 // A probe invokes the consumer without any real message. It tells the overview whether Lambda can
-// run the consumer, and whether the consumer can reach its databases.
+// run the consumer, whether the consumer can reach its databases, and whether its result reaches Lambda.
 import { setTimeout as wait } from "node:timers/promises";
 import { errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
@@ -8,7 +8,12 @@ import { isoTime } from "@todoke/core/base/time";
 import { type DatabaseProbe, needsRecord, type ProbeAnswer } from "@todoke/core/telemetry/probe";
 import type { ConsumerFunction, OperationsContext } from "../../base/context.ts";
 import { isDevStubResponse, STUB_WAIT_SECONDS } from "../../base/dev-stub.ts";
-import { isCannotRunError, sendProbe } from "../../base/invoke.ts";
+import {
+  hasBatchResponse,
+  isCannotRunError,
+  reachesHandler,
+  sendProbe,
+} from "../../base/invoke.ts";
 import { NOT_PROBED, type Probed } from "../facts.ts";
 
 /** The pauses between probes. Together with the page's polling, they stay below 30 seconds. */
@@ -39,6 +44,7 @@ const SOURCES = ["lambda", "consumer", "dynamodb", "postgres"] as const;
 type Results = { readonly [Source in (typeof SOURCES)[number]]?: DatabaseProbe | undefined } & {
   readonly isRejected?: boolean;
   readonly isDevStopped?: boolean;
+  readonly dropsResult?: boolean;
 };
 
 export type Prober = (state: {
@@ -66,7 +72,8 @@ export function createProber(context: OperationsContext): Prober {
       ({ failed_at }) => clock() - Date.parse(failed_at) <= GAP_MILLISECONDS,
     );
     probed = { ...probed, failing: recentFailures };
-    const attempt = async () => invokeConsumer(target, await needsRecord(context));
+    const isKnownToDrop = probed.dropsResult && deployedAt === lastProbe?.deployedAt;
+    const attempt = async () => invokeConsumer(target, await needsRecord(context), isKnownToDrop);
     let results = await attempt();
     // A single failure can be one throttled call, so a new failure is probed twice. `sendProbe` has
     // already repeated a failure of the consumer itself.
@@ -82,7 +89,8 @@ export function createProber(context: OperationsContext): Prober {
   }
 
   return async ({ hasMessages, deployedAt }) => {
-    const isHealthy = probed.isKnown && !probed.isDevStopped && probed.failing.length === 0;
+    const isHealthy =
+      probed.isKnown && !probed.isDevStopped && !probed.dropsResult && probed.failing.length === 0;
     // A reset of the sandbox moves the clock back.
     const sinceLastProbe = Math.abs(clock() - (lastProbe?.at ?? 0));
     const isDue = isHealthy
@@ -133,13 +141,19 @@ function applyProbeResults(before: Probed, results: Results | undefined, now: st
     recovered,
     isKnown: true,
     isDevStopped: results.isDevStopped === true,
+    dropsResult: results.dropsResult === true,
   };
 }
 
-/** @returns undefined if Lambda did not answer */
+/**
+ * @param isKnownToDrop this deploy's wrapper drops the result. Proving that again would count as
+ * another error of the consumer.
+ * @returns undefined if Lambda did not answer
+ */
 async function invokeConsumer(
   target: ConsumerFunction,
   withRecord: boolean,
+  isKnownToDrop: boolean,
 ): Promise<Results | undefined> {
   try {
     const abortSignal = AbortSignal.timeout(
@@ -150,7 +164,10 @@ async function invokeConsumer(
     if (invocation.kind === "rejected") return { lambda: {}, consumer: {}, isRejected: true };
     if (isDevStubResponse(invocation.answer)) return { lambda: {}, isDevStopped: true };
     const { dynamodb, postgres }: ProbeAnswer = asObject(invocation.answer);
-    return { lambda: {}, consumer: {}, dynamodb, postgres };
+    const dropsResult =
+      !hasBatchResponse(invocation.answer) &&
+      (isKnownToDrop || (await reachesHandler(target, { withRecord, abortSignal })));
+    return { lambda: {}, consumer: {}, dynamodb, postgres, dropsResult };
   } catch (error) {
     return isCannotRunError(error) ? { lambda: { error: errorText(error) } } : undefined;
   }

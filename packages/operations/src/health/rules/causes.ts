@@ -64,6 +64,7 @@ const SEVERITIES = ["critical", "warning", "info"];
  */
 export const findCauses = (situation: Situation): c.Cause[] =>
   [
+    ...describeDroppedResult(situation),
     ...describeRecording(situation),
     ...describeWebhooks(situation),
     ...describeWaits(situation.consumerQueue),
@@ -256,6 +257,9 @@ function describeIgnoredEvents(situation: Situation): c.Cause[] {
     return typeCauses;
   return [{ code: "all_ignored", severity: "warning", since: ignoringDeployAt }, ...typeCauses];
 }
+
+const describeDroppedResult = ({ probed }: Situation): c.Cause[] =>
+  probed.dropsResult ? [{ code: "result_dropped", severity: "critical" }] : [];
 
 const describeRollbacks = ({ rolledBackSince: since }: Situation): c.Cause[] =>
   since === undefined ? [] : [{ code: "all_rolled_back", severity: "warning", since }];
