@@ -36,6 +36,10 @@ test.each([
   );
 });
 
+test.each([["shop-MailQueue"], [[{ name: "shop-MailQueue" }]]])("remove: %j is refused", (remove) => {
+  expect(findComponentFault({ consumer: handler, remove })).toContain("must be a list of names");
+});
+
 test.each([
   [{ type: ["paid"] }, "type (did you mean types?)"],
   [{ links: [] }, "links (did you mean link?)"],
