@@ -5,6 +5,7 @@ import { createClients, localRegion } from "../base/clients.ts";
 import { addSystemAttributes, openStores, requestTrace, withSentMessages } from "./fauxqs.ts";
 import { findHiddenMessage, listHiddenMessages, shortenDelays } from "./hidden-messages.ts";
 import { createQueues, type Queue, type QueueOptions } from "./queues.ts";
+import { deleteExpiredMessages, getRetentionMilliseconds } from "./retention.ts";
 
 export interface MessagingOptions extends QueueOptions {
   /** Further components. @default none */
@@ -88,6 +89,10 @@ export async function startMessaging(options: MessagingOptions) {
       findHiddenMessage(getEngineQueue(queue), receiptHandle),
     shortenDelays: (queue: Queue, milliseconds: number) =>
       shortenDelays(getEngineQueue(queue), milliseconds),
+    /** How long the queue keeps a message, in milliseconds. */
+    retentionOf: (queue: Queue): number => getRetentionMilliseconds(getEngineQueue(queue)),
+    deleteExpired: (queue: Queue, ageOf: (sentAt: number) => number) =>
+      deleteExpiredMessages(getEngineQueue(queue), ageOf),
     /** When the first delayed message becomes visible, in epoch milliseconds. Infinity without one. */
     firstDelayEnd: (queue: Queue): number =>
       inspectMessages(queue).delayed.reduce(

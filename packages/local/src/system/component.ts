@@ -352,9 +352,13 @@ async function startFunctions(
     listWrapperMistakes: (): string[] => [...wrapperMistakes],
     /** Whether a chain of events was stopped as a loop. */
     hasStoppedChain: () => stoppedChains.hasAny,
-    /** Ends the pauses and delays of messages that this time covers. */
+    /** Ends the pauses and delays of messages that this time covers, and applies the retention. */
     passTime(seconds: number) {
       for (const reader of readers) shortenWaits(aws, reader, seconds);
+      // Only a paused consumer loses messages. A running function would have had its attempts in
+      // the time that the clock has skipped.
+      if (lambdaApi.isPaused)
+        messaging.deleteExpired(messaging.events, (sentAt) => clock.now() - clock.timeOf(sentAt));
     },
     /**
      * Starts each of these subscribers that is not running, and warns if one cannot start. A function

@@ -8,6 +8,7 @@ import { toEvent } from "@todoke/operations/events/view";
 import type { Rule } from "../faults/faults.ts";
 import type { Call } from "../faults/wire.ts";
 import { isConsumer } from "../lambda/functions.ts";
+import { moveClockThroughPauses } from "../system/long-pauses.ts";
 import { type Demo, sendMessages, toMessage } from "../system/producer.ts";
 import type { System } from "../system/system.ts";
 import {
@@ -99,7 +100,7 @@ export function createSandbox(
       await sendMessages(clients.sqs, messaging.events.url, bodies.map(toMessage));
     },
     async moveClock(seconds) {
-      system.moveClock(seconds);
+      await moveClockThroughPauses(system, seconds);
       // Without a run, the sweeper would look late.
       const runs = system.components.map(({ sweeper }) => sweeper.run());
       await Promise.race([Promise.allSettled(runs), wait(5_000)]);
