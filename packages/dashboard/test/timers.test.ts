@@ -62,6 +62,23 @@ test("late timers are a problem on the overview, and are marked on the page Swee
   system.faults.clear();
 });
 
+test("after a long pause, the resume dialog warns of the order, and timers wait for the redrive", async () => {
+  await setTimers();
+  await act("POST", "/consumer/pause", { reason: "Maintenance" });
+  await expect.poll(async () => (await act("GET", "/consumer")).state).toBe("paused");
+  await send([JSON.stringify(buildReminders("booking-2"))]);
+  system.moveClock(11 * 86_400);
+  await system.sweeper.run();
+  const page = await open("/");
+  await page.getByRole("button", { name: "Resume the consumer" }).click();
+  await says(page.getByRole("dialog"), /moved 1 message to dead letters.*newer events overtake/);
+  await confirm(page, "Fixed", "Resume");
+  await expect.poll(async () => (await act("GET", "/consumer")).state).toBe("running");
+  await system.sweeper.run();
+  await page.goto("/sweeper");
+  await says(main(page), /Timers are waiting.*Redrive the group “Paused too long”/);
+});
+
 test("the overview, the page Sweeper and the setting event say that timers wait, and why", async () => {
   await setTimers();
   await act("POST", "/consumer/pause", { reason: "Maintenance" });

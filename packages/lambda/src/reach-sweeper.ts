@@ -4,6 +4,12 @@ import {
   probeTimerQuery,
   probeTimerRead,
 } from "@todoke/core/telemetry/timer-probes";
+import {
+  probeDelete,
+  probeReceive,
+  type QueueProbe,
+} from "@todoke/sweeper/tasks/paused-queue/permissions";
+import { operations } from "./operations.ts";
 import { reach } from "./reach.ts";
 import { reachAsOperator } from "./reach-component.ts";
 import { publishing } from "./wiring.ts";
@@ -24,6 +30,14 @@ const reachInbox = async (
   need,
 });
 
+async function reachEventQueue(probe: QueueProbe, action: string): Promise<Reach> {
+  const { sqs, queues } = operations;
+  const resource = `the queue ${queues.events.split("/").at(-1)}`;
+  const effect = "Without this call, SQS deletes the events of a long pause.";
+  const reached = await reach(resource, (options) => probe(sqs, queues.events, options));
+  return { ...reached, need: { action, effect } };
+}
+
 export async function reachAsSweeper(): Promise<Reach[]> {
   const [resources, ...calls] = await Promise.all([
     reachAsOperator({ action: "sqs:SendMessage", effect: "Without this call, it sends no timer." }),
@@ -37,6 +51,8 @@ export async function reachAsSweeper(): Promise<Reach[]> {
       effect:
         "Without this call, it cannot delete a timer. It sends the same timers again in every run, and may never send later ones.",
     }),
+    reachEventQueue(probeReceive, "sqs:ReceiveMessage"),
+    reachEventQueue(probeDelete, "sqs:DeleteMessage"),
   ]);
   // If the table is missing or DynamoDB does not answer, every call has the same error, and one
   // report of it is enough. A denial names its action, so each one stays.

@@ -292,6 +292,18 @@ describe("functions", () => {
     },
   );
 
+  test.each([
+    ["ReceiveMessage", "ReceiveMessage"],
+    ["DeleteMessage", "DeleteMessageBatch"],
+  ])("the sweeper cannot keep the events of a long pause without %s", async (action, call) => {
+    answerTo("sweeper", call, denial("sqs"), "todoke-events");
+    await finds(
+      new RegExp(
+        `^failure function sweeper: It cannot use sqs:${action} on the queue todoke-events`,
+      ),
+    );
+  });
+
   test.each(["consumer", "subscriber"])(
     "the role of the %s cannot shorten a pause",
     async (caller) => {

@@ -6,6 +6,7 @@ interface Row {
   readonly source:
     | "consumer" // The consumer has refused the event. A redelivery keeps that refusal.
     | "queue" // SQS has moved the message.
+    | "sweeper" // The sweeper has moved the message, and no function has refused it.
     | "delivery"; // A subscriber did not get a notification.
   /** Whether a deploy of the consumer can cause it and fix it. */
   readonly fault:
@@ -46,6 +47,7 @@ const REASONS = {
   chain_too_long: { source: "consumer", fault: "elsewhere", error: "plain" },
   delay_too_long: { source: "consumer", fault: "elsewhere", error: "advice" },
   too_many_receives: { source: "queue", fault: "elsewhere", error: "plain" },
+  paused_too_long: { source: "sweeper", fault: "elsewhere", error: "plain" },
   subscriber_failed: { source: "delivery", fault: "elsewhere", error: "thrown" },
   subscriber_gave_up: { source: "delivery", fault: "elsewhere", error: "own_text" },
   handler_removed: { source: "delivery", fault: "elsewhere", error: "plain" },
@@ -54,6 +56,9 @@ const REASONS = {
 } satisfies Record<string, Row>;
 
 export type KnownReason = keyof typeof REASONS;
+
+/** The reason of the events that the sweeper has taken out of a paused consumer's queue. */
+export const PAUSED_TOO_LONG: KnownReason = "paused_too_long";
 
 type ReasonWith<Fields extends Partial<Row>> = {
   [Name in KnownReason]: (typeof REASONS)[Name] extends Fields ? Name : never;

@@ -5,6 +5,7 @@
 export const timerWaitReasons = [
   "sweeper_paused",
   "consumer_paused",
+  "pause_dead_letters",
   "consumer_failing",
   "consumer_recovering",
   "consumer_behind",

@@ -49,12 +49,13 @@ export interface OwnMessage {
   readonly retryRow?: LastErrorRow | undefined;
 }
 
-const toQueueMessage = ({ Body = "", MessageAttributes = {} }: Message) => ({
+export const toQueueMessage = ({ Body = "", MessageAttributes = {} }: Message) => ({
   body: Body,
   messageAttributes: toQueueAttributes(MessageAttributes),
 });
 
-const toCommonFields = ({ MessageId = "", Attributes = {} }: Message) => ({
+/** The fields of a failure that SQS itself gives. */
+export const toCommonFields = ({ MessageId = "", Attributes = {} }: Message) => ({
   id: MessageId,
   sourceMessageId: MessageId,
   receiveCount: Number(Attributes.ApproximateReceiveCount ?? 1),

@@ -1,9 +1,13 @@
 import type { JSX } from "@solidjs/web";
+import type { KnownReason } from "@todoke/operations/contract";
 import { createSignal, Show } from "solid-js";
 import { api, sendRequest } from "../../api/client.ts";
 import { Button } from "../../components/button.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
-import { t } from "../../text/text.ts";
+import { overview } from "../../state/session.ts";
+import { number, t } from "../../text/text.ts";
+
+const MOVED_IN_PAUSE: KnownReason = "paused_too_long";
 
 export function ConsumerSwitch(props: {
   action: "pause" | "resume";
@@ -12,6 +16,8 @@ export function ConsumerSwitch(props: {
   // The dialog keeps its action, even if a colleague changes the state meanwhile.
   const [chosen, setChosen] = createSignal<"pause" | "resume">();
   const words = () => t().consumer[chosen() ?? props.action];
+  const countMoved = () =>
+    overview.data?.dead_letters?.reasons.find(({ reason }) => reason === MOVED_IN_PAUSE)?.count;
   return (
     <>
       <Button
@@ -34,6 +40,9 @@ export function ConsumerSwitch(props: {
             }}
           >
             <p>{words().body}</p>
+            <Show when={action === "resume" && countMoved()}>
+              {(count) => <p class="caution">{t().consumer.resume.moved(number(count()))}</p>}
+            </Show>
           </ActionDialog>
         )}
       </Show>

@@ -150,6 +150,13 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     means: "SQS has stopped retrying the message after too many receives (1,000 by default).",
     action: "Check that the outage has ended, then redrive.",
   },
+  paused_too_long: {
+    title: "Paused too long",
+    means:
+      "The consumer was paused for so long that SQS would have deleted messages, so the sweeper has moved them here. The event itself is not at fault.",
+    action:
+      "Resume the consumer, then redrive all of them at once, which keeps their order on a FIFO queue. Timers wait until they are resolved or discarded.",
+  },
 };
 
 const undeliveredReasons: ReasonWords<UndeliveredReason> = {

@@ -142,7 +142,7 @@ export const words = {
         hotRow:
           "Too many events change the same row. If they only add to it, wrap that write in `mergeable`. Otherwise spread them over more rows.",
         paused:
-          "No event is recorded until it is resumed. SQS deletes messages after 14 days at most.",
+          "No event is recorded until it is resumed. Before SQS would delete the waiting events, the sweeper moves them to dead letters.",
         stopped:
           "Publishing failed too often, or SNS refused the notification. Fix the cause, then use Send again.",
         undelivered: "Retries have ended. Fix the subscriber, then use Send again.",

@@ -47,6 +47,8 @@ export const words = {
       submit: "Resume",
       placeholder: "The fix is deployed",
       body: "The code that is deployed now processes all waiting messages.",
+      moved: (count: string) =>
+        `The pause was long, so the sweeper has moved ${of(count, "message")} to dead letters. Redrive the group “Paused too long” as soon as the consumer runs. Until then, timers wait, and newer events overtake these, even on a FIFO queue.`,
       done: "Resuming was requested.",
     },
   },

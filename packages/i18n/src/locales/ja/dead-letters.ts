@@ -141,6 +141,13 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     means: "受信回数が上限（既定は 1,000 回）に達し、SQS が再配信を打ち切りました。",
     action: "原因が解消していれば再処理できます。",
   },
+  paused_too_long: {
+    title: "一時停止が長すぎる",
+    means:
+      "コンシューマーの一時停止が長引き、SQS の保持期限が近づいたため、スイーパーがメッセージを退避しました。イベント自体の問題ではありません。",
+    action:
+      "コンシューマーを再開してから、まとめて再処理してください。FIFO キューでは、退避したイベント間の順序が保たれます。すべて解決または破棄されるまで、タイマーは待機します。",
+  },
 };
 
 const undeliveredReasons: ReasonWords<UndeliveredReason> = {

@@ -1,8 +1,9 @@
 // The sweeper's task "dead letters": imports the messages of the dead-letter queues as rows in
 // DynamoDB. The message of an open row stays in its queue, and is called the row's "copy".
-// The row of a missed notification has no message.
+// The row of a missed notification has no message, nor has that of an event from a long pause.
 import { DAY_MILLISECONDS, MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import { errorText } from "@todoke/core/base/errors";
+import { PAUSED_TOO_LONG } from "@todoke/core/base/reasons";
 import { sumCounts } from "@todoke/core/base/sum";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { readLastImport, saveLastImport } from "@todoke/core/dead-letters/imports";
@@ -118,9 +119,9 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
   };
 }
 
-/** A missed notification has no copy in the queue, so its row explains no new message. */
+/** A row without a copy in the queue explains no new message. */
 const countWithCopy = (counters: readonly GroupCounter[]): number =>
-  sumCounts(counters.filter(({ reason }) => reason !== "missed"));
+  sumCounts(counters.filter(({ reason }) => reason !== "missed" && reason !== PAUSED_TOO_LONG));
 
 /**
  * A queue also gets empty without an import: by a purge, or when SQS's late count catches up. The

@@ -2,6 +2,7 @@
 // letter stays in the dead-letter queue as its "copy". A copy that has left the queue is "taken".
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
+import { PAUSED_TOO_LONG } from "@todoke/core/base/reasons";
 import { abortBefore, isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { AreRecordedRequest } from "@todoke/core/consumer/dry-run";
 import { queryRows } from "@todoke/core/dead-letters/queries";
@@ -47,9 +48,12 @@ export async function resolveTakenCopies(
   const { consumer } = context;
   if (consumer === undefined) return;
   const isTaken = ({ message_id, job, reason }: DeadLetterRow) =>
-    // The message of an `ended_process` has crashed the consumer, and checking it could do so
-    // again.
-    !copied.has(message_id) && job?.outcome !== "moved" && reason !== "ended_process";
+    !copied.has(message_id) &&
+    job?.outcome !== "moved" &&
+    // This message has crashed the consumer, and checking it could do so again.
+    reason !== "ended_process" &&
+    // This one never had a copy.
+    reason !== PAUSED_TOO_LONG;
   const filter = { kind: "dead_letter", status: "open", from } as const;
   let cursor: string | undefined;
   do {
