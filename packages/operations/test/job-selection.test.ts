@@ -55,6 +55,27 @@ test("a discard leaves a dead letter whose rows are in Postgres open, unless it 
   expect(await listOpenIds()).toEqual([]);
 });
 
+test.each([
+  [
+    "not_yet",
+    "An earlier delivery has probably committed its rows in Postgres, so do not discard it. Decide inside transaction(), then redrive. NotYet: no order",
+  ],
+  [
+    "definition_failed",
+    "write() returned no transaction(), but it did for an earlier delivery, whose rows may be committed.",
+  ],
+] as const)(
+  "so does a discard of a %s that format 9 has stored without that fact",
+  async (reason, detail) => {
+    const failure = { ...buildFailure(reason), id: reason, reason, detail, facts: {} };
+    await storeFailures([failure], () => 60_000, world.context);
+    const job = { action: "dead_letters.discard", letters: { message_ids: [reason] } };
+    expect((await world.post("/jobs", job)).outcomes).toEqual([
+      { outcome: "needs_force", count: 1 },
+    ]);
+  },
+);
+
 /** What an operator confirms. Time passes while the dialog is open. */
 async function see(count?: number) {
   const { headers } = await world.ask("GET /dead-letters");

@@ -23,6 +23,11 @@ export const OLD_MAY_BE_COMMITTED =
 export const OLD_CRASHED =
   "ProcessEndedError: The function crashed or timed out during the last attempt. Read its last log lines";
 
+/** Up to format 9, two errors say only in their text that an earlier delivery may have committed. */
+export const mentionsEarlierCommit = (text = ""): boolean =>
+  text.includes(OLD_MAY_BE_COMMITTED) ||
+  text.startsWith("write() returned no transaction(), but it did for an earlier delivery");
+
 const FUNCTION = /^(An earlier delivery [^:]* redrive\. )?([\w ]+\(\)) (?:failed|threw):? ?/;
 
 function parseFactsFromOldText(reason: string, text: string): ErrorFacts {
