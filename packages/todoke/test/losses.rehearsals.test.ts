@@ -30,7 +30,7 @@ describe("a harmful change is refused, and goes through with its statement", () 
       component("STATEMENT") + mail("", "Post"),
       stage.namesOf(/^MailQueueQueue$/),
     );
-    expect(said).toContain("has an empty inbox");
+    expect(said).toContain("have an empty inbox");
   });
 
   test("a name for a queue", async () => {
@@ -54,6 +54,12 @@ describe("a harmful change is refused, and goes through with its statement", () 
     const transform = `transform: { undelivered: (args, opts) => { args.delaySeconds = 1; opts.replaceOnChanges = ["*"]; } },`;
     const lost = stage.namesOf(/UndeliveredQueue$/);
     await change(component(`${transform} STATEMENT`) + mail("", "Post"), lost);
+  });
+
+  test("a new table that the app has declared before an await, as the inbox", async () => {
+    const before = `const mine = ${table("Early")}; await new Promise((done) => setTimeout(done, 0));`;
+    const run = before + component("inbox: mine") + mail("", "Post");
+    await stage.expectRefusal(run, stage.namesOf(/^InvoicesInboxTable$/), /^EarlyTable$/);
   });
 
   test("a new table of the app as the inbox, and then another one that exists", async () => {
@@ -99,6 +105,7 @@ describe("a harmless change passes, and removes no queue or table", () => {
   const stage = useLossStage(component() + mail());
   const moved = `${TEAM}, aliases: [{ name: "Invoices", parent: $util.rootStackResource }]`;
   const sales = (args = "") => component(args, TEAM, "Sales");
+  const ownRedrivePolicy = `transform: { queue: { redrivePolicy: $jsonStringify({ deadLetterTargetArn: invoices.nodes.undelivered.arn, maxReceiveCount: 7 }) } }`;
   const keepsName = (type: string) => `(_, opts) => { opts.aliases = [{ name: "Mail${type}" }]; }`;
 
   test.each([
@@ -121,7 +128,7 @@ describe("a harmless change passes, and removes no queue or table", () => {
     ],
     [
       "a component that waits for an output of another",
-      `${component() + mail() + mail("", "Audit")} new sst.aws.Queue("Slow");
+      `${component() + mail(ownRedrivePolicy) + mail("", "Audit")} new sst.aws.Queue("Slow");
       invoices.queue.url.apply(() => { new Todoke("Orders", base); });`,
     ],
     [
@@ -172,10 +179,24 @@ describe("a harmless change passes, and removes no queue or table", () => {
   });
 });
 
-describe("another error of the configuration", () => {
-  const stage = useLossStage(component() + mail());
+describe("with a protected component", () => {
+  const guarded = (args = "") => component(args, "protect: true");
+  const stage = useLossStage(guarded() + mail());
 
-  test("is not reported as a removed subscriber", async () => {
+  test("a restore is refused at once, with the steps", async () => {
+    stage.aws().addExisting({ name: "restored" });
+    const run = guarded('inbox: sst.aws.Dynamo.get("Restored", "restored")') + mail();
+    const said = await stage.expectRefusal(run, stage.namesOf(/^InvoicesInboxTable$/));
+    expect(said).toContain("set protect: false");
+  });
+
+  test("a deployed subscriber may wait for a new component", async () => {
+    await stage.expectDeploy(
+      `${guarded()} new Todoke("Orders", base).queue.url.apply(() => { ${mail()} });`,
+    );
+  });
+
+  test("another error of the configuration is not reported as a removed subscriber", async () => {
     writeConfiguration(stage.app(), `${component()} throw new Error("A typo");`);
     const { succeeded, said } = await stage.aws().deploy("--stage", "production");
     expect([succeeded, said.includes("A typo"), said.includes("remove:")]).toEqual([

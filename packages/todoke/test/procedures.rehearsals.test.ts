@@ -399,16 +399,16 @@ describe("removing a subscriber", () => {
   });
 });
 
-describe("on a stage with an applied event", () => {
+describe("renaming and leaving", () => {
   const applied = invoice("applied", "N", 1);
   beforeAll(async () => {
     await stage.close();
     stage = await openStage();
     await stage.deploy();
-    await stage.deliver([applied]);
   });
 
   test("a renamed component with the old inbox skips a duplicate", severalDeploys, async () => {
+    await stage.deliver([applied]);
     const protectedConfig = read("sst.config.ts");
     writeInto(stage.app, "sst.config.ts", withoutProtection(protectedConfig));
     await stage.deploy();

@@ -36,9 +36,12 @@ test.each([
   );
 });
 
-test.each([["shop-MailQueue"], [[{ name: "shop-MailQueue" }]]])("remove: %j is refused", (remove) => {
-  expect(findComponentFault({ consumer: handler, remove })).toContain("must be a list of names");
-});
+test.each([["shop-MailQueue"], [[{ name: "shop-MailQueue" }]]])(
+  "remove: %j is refused",
+  (remove) => {
+    expect(findComponentFault({ consumer: handler, remove })).toContain("must be a list of names");
+  },
+);
 
 test.each([
   [{ type: ["paid"] }, "type (did you mean types?)"],

@@ -119,7 +119,7 @@ export function createQueue(
       const keepsTarget =
         asObject(args.dlq).queue === givenDeadLetterQueue && queue.redrivePolicy === redrivePolicy;
       const isAsGiven = keepsType && keepsTarget;
-      const isFifo = isAsGiven && sameTypeAs ? plans.get(sameTypeAs)?.isFifo : queue.fifoQueue;
+      const isFifo = keepsType && sameTypeAs ? plans.get(sameTypeAs)?.isFifo : queue.fifoQueue;
       if (parent) plans.set(parent, { isAsGiven, key: queue.kmsMasterKeyId, isFifo });
       parent?.urn.apply(() => checkTransformedTypes(name, queue));
       return withTagsAndOneEncryption(queue, tags);

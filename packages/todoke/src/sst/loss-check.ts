@@ -12,7 +12,13 @@ import {
 } from "./losses.ts";
 import { findReplacingChange } from "./replacement.ts";
 import { type DeployedResource, readDeployed } from "./state.ts";
-import { type Child, isInTree, listDeclaredResources, transformChildLast } from "./tree.ts";
+import {
+  type Child,
+  findParent,
+  isInTree,
+  listDeclaredResources,
+  transformChildLast,
+} from "./tree.ts";
 
 const QUEUE = "aws:sqs/queue:Queue";
 const TABLE = "aws:dynamodb/table:Table";
@@ -67,6 +73,8 @@ function createLossCheck(
 ): LossCheck {
   const missing = new Set(holders);
   const changes: Loss[] = [];
+  /** The URNs of the deployed components that the app has declared again. */
+  const declaredComponents = new Set<string | undefined>();
   const gate = createLossGate(() => {
     if (missing.size > 0) noteDeclared();
     return [...[...missing].map((old) => describeLostWork(old)), ...changes];
@@ -112,17 +120,14 @@ function createLossCheck(
     });
   }
 
-  /** The plan of a supplied table is known only if SST has not declared that table yet. */
   function planInbox(inbox: sst.aws.Dynamo): $util.Output<PlannedInbox> {
-    const existing = (name: $util.Input<string>) => $output({ kind: "existing" as const, name });
     return inbox.nodes.table.apply((table): $util.Input<PlannedInbox> => {
       const { child, plan } = plans.get(table) ?? {};
-      if (child === undefined || plan === undefined) return existing(inbox.name);
+      if (child === undefined || plan === undefined) return planUnwatchedInbox(inbox, table);
       if (child.opts.import) return existing(child.opts.import);
       return plan.apply(({ old, change }): $util.Input<PlannedInbox> => {
         if (old && !change) return existing(old.awsName);
-        const isRestored = child.props.restoreSourceName ?? child.props.restoreSourceTableArn;
-        return { kind: isRestored ? "restored" : "empty" };
+        return planNewInbox(child.props);
       });
     });
   }
@@ -130,10 +135,14 @@ function createLossCheck(
   return {
     addComponent(component, remove) {
       gate.allow(remove);
-      // A new component can be a renamed one, so each loss concerns it.
-      return findDeployed(component)
-        .apply((old) => gate.pass((loss) => !old || loss.component === old.urn))
-        .apply(() => undefined);
+      return findDeployed(component).apply(async (old) => {
+        if (old) declaredComponents.add(old.urn);
+        // A new component can be one that is missing, under another name.
+        await gate.pass((loss) =>
+          old ? loss.component === old.urn : !declaredComponents.has(loss.component),
+        );
+        return undefined;
+      });
     },
     watchQueue(queue, findFifo) {
       watch(queue, QUEUE, () => ({ fifoQueue: findFifo() }));
@@ -150,6 +159,27 @@ function createLossCheck(
       return dependencies;
     },
   };
+}
+
+const existing = (name: $util.Input<string>): $util.Output<PlannedInbox> =>
+  $output({ kind: "existing" as const, name });
+
+const planNewInbox = ({
+  restoreSourceName,
+  restoreSourceTableArn,
+}: $util.Inputs): $util.Output<PlannedInbox> =>
+  $output([restoreSourceName, restoreSourceTableArn]).apply((sources) => ({
+    kind: sources.some(Boolean) ? "restored" : "empty",
+  }));
+
+/** For a table from `get`, or one that SST has declared before Todoke could see its arguments. */
+function planUnwatchedInbox(
+  inbox: sst.aws.Dynamo,
+  table: aws.dynamodb.Table,
+): $util.Output<PlannedInbox> {
+  // `get` does not make the table its child.
+  if (findParent(table) !== inbox) return existing(inbox.name);
+  return findDeployed(table).apply((old) => (old ? existing(inbox.name) : planNewInbox(table)));
 }
 
 function makePlan(child: Child): $util.Output<Plan> {

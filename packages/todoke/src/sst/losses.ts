@@ -77,7 +77,6 @@ export function findDeployedInbox(owner: DeployedResource): DeployedInbox | unde
 export type PlannedInbox =
   { readonly kind: "empty" | "restored" } | { readonly kind: "existing"; readonly name: string };
 
-/** A restore goes from Todoke's own table to one that has rows, and is no loss. */
 export function findLostInbox(
   reader: string,
   { name, component, ownTable }: DeployedInbox,
@@ -85,13 +84,19 @@ export function findLostInbox(
 ): Loss | undefined {
   const isEmpty = planned.kind === "empty";
   const isSame = planned.kind === "existing" && planned.name === name;
-  if (isSame || (ownTable && !isEmpty)) return undefined;
+  if (isSame) return undefined;
+  // A restore goes from Todoke's own table to one that has rows. It loses nothing, but Pulumi would
+  // fail at its end if the old table is protected.
+  if (ownTable && !isEmpty) {
+    const text = `${reader} would get another inbox, so the stage would no longer have ${name}.`;
+    return ownTable.isProtected ? { name, component, isProtected: true, text } : undefined;
+  }
   const text = `${reader} would get ${isEmpty ? "an empty" : "another"} inbox in place of ${name}. The receipts and timers there would be lost, so duplicates would be applied again.`;
   return { name, component, isProtected: ownTable?.isProtected ?? false, text };
 }
 
 const AFTER_RENAME =
-  "After a rename, a component or subscriber also has an empty inbox, and applies duplicates again, unless you pass its old table as inbox.";
+  "A renamed component or subscriber would also have an empty inbox, and apply duplicates again. The manual has the steps that keep its receipts.";
 const ADD = "add this to the arguments of any new Todoke in the app:";
 
 /** @param losses all of them, also those that `remove` already lists */
