@@ -59,7 +59,11 @@ describe("a harmful change is refused, and goes through with its statement", () 
   test("a new table that the app has declared before an await, as the inbox", async () => {
     const before = `const mine = ${table("Early")}; await new Promise((done) => setTimeout(done, 0));`;
     const run = before + component("inbox: mine") + mail("", "Post");
-    await stage.expectRefusal(run, stage.namesOf(/^InvoicesInboxTable$/), /^EarlyTable$/);
+    const lost = stage.namesOf(/^InvoicesInboxTable$/);
+    await stage.expectRefusal(run, lost, /^EarlyTable$/);
+    // On AWS, the refused deploy has created that table. The next attempt must not pass for that reason.
+    await stage.expectDeploy(before + component() + mail("", "Post"));
+    await stage.expectRefusal(run, lost, /^EarlyTable$/);
   });
 
   test("a new table of the app as the inbox, and then another one that exists", async () => {

@@ -124,10 +124,11 @@ function createLossCheck(
     return inbox.nodes.table.apply((table): $util.Input<PlannedInbox> => {
       const { child, plan } = plans.get(table) ?? {};
       if (child === undefined || plan === undefined) return planUnwatchedInbox(inbox, table);
-      if (child.opts.import) return existing(child.opts.import);
-      return plan.apply(({ old, change }): $util.Input<PlannedInbox> => {
-        if (old && !change) return existing(old.awsName);
-        return planNewInbox(child.props);
+      if (child.opts.import) return { name: child.opts.import, mayBeRestored: true };
+      return plan.apply(({ old, change }) => {
+        const kept = change ? undefined : old;
+        const mayBeRestored = kept?.isImported || restoresBackup(child.props);
+        return $output({ name: kept?.awsName, mayBeRestored });
       });
     });
   }
@@ -161,25 +162,24 @@ function createLossCheck(
   };
 }
 
-const existing = (name: $util.Input<string>): $util.Output<PlannedInbox> =>
-  $output({ kind: "existing" as const, name });
-
-const planNewInbox = ({
+/** @param args of a table that Pulumi creates */
+const restoresBackup = ({
   restoreSourceName,
   restoreSourceTableArn,
-}: $util.Inputs): $util.Output<PlannedInbox> =>
-  $output([restoreSourceName, restoreSourceTableArn]).apply((sources) => ({
-    kind: sources.some(Boolean) ? "restored" : "empty",
-  }));
+}: $util.Inputs): $util.Output<boolean> =>
+  $output([restoreSourceName, restoreSourceTableArn]).apply((sources) => sources.some(Boolean));
 
 /** For a table from `get`, or one that SST has declared before Todoke could see its arguments. */
 function planUnwatchedInbox(
   inbox: sst.aws.Dynamo,
   table: aws.dynamodb.Table,
 ): $util.Output<PlannedInbox> {
+  const { name } = inbox;
   // `get` does not make the table its child.
-  if (findParent(table) !== inbox) return existing(inbox.name);
-  return findDeployed(table).apply((old) => (old ? existing(inbox.name) : planNewInbox(table)));
+  if (findParent(table) !== inbox) return $output({ name, mayBeRestored: true });
+  return findDeployed(table).apply((old) =>
+    $output({ name: old && name, mayBeRestored: old?.isImported || restoresBackup(table) }),
+  );
 }
 
 function makePlan(child: Child): $util.Output<Plan> {

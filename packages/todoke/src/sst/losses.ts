@@ -74,23 +74,26 @@ export function findDeployedInbox(owner: DeployedResource): DeployedInbox | unde
 }
 
 /** The inbox that this deploy gives the function. */
-export type PlannedInbox =
-  { readonly kind: "empty" | "restored" } | { readonly kind: "existing"; readonly name: string };
+export interface PlannedInbox {
+  /** Undefined if this deploy creates the table. */
+  readonly name: string | undefined;
+  /** False if Pulumi has created it without rows, in this deploy or an earlier one. */
+  readonly mayBeRestored: boolean;
+}
 
 export function findLostInbox(
   reader: string,
   { name, component, ownTable }: DeployedInbox,
   planned: PlannedInbox,
 ): Loss | undefined {
-  const isEmpty = planned.kind === "empty";
-  const isSame = planned.kind === "existing" && planned.name === name;
-  if (isSame) return undefined;
+  if (planned.name === name) return undefined;
   // A restore goes from Todoke's own table to one that has rows. It loses nothing, but Pulumi would
   // fail at its end if the old table is protected.
-  if (ownTable && !isEmpty) {
+  if (ownTable && planned.mayBeRestored) {
     const text = `${reader} would get another inbox, so the stage would no longer have ${name}.`;
     return ownTable.isProtected ? { name, component, isProtected: true, text } : undefined;
   }
+  const isEmpty = planned.name === undefined && !planned.mayBeRestored;
   const text = `${reader} would get ${isEmpty ? "an empty" : "another"} inbox in place of ${name}. The receipts and timers there would be lost, so duplicates would be applied again.`;
   return { name, component, isProtected: ownTable?.isProtected ?? false, text };
 }

@@ -16,6 +16,8 @@ export interface DeployedResource {
   readonly region: string | undefined;
   /** The app only refers to it, with `get`. */
   readonly isExternal: boolean;
+  /** It existed before the app took it over, with the option `import`. */
+  readonly isImported: boolean;
   /** Its provider's name. A default provider has one such as `default_7_20_0`. */
   readonly provider: string | undefined;
   readonly isProtected: boolean;
@@ -34,6 +36,7 @@ interface StoredResource {
   readonly protect?: boolean;
   readonly delete?: boolean;
   readonly external?: boolean;
+  readonly importID?: string;
   readonly inputs?: Record<string, unknown>;
   readonly outputs?: Record<string, unknown>;
   readonly dependencies?: string[];
@@ -110,6 +113,7 @@ const toDeployed = ({
   provider,
   protect,
   external,
+  importID,
   inputs,
   outputs = {},
   dependencies,
@@ -121,6 +125,7 @@ const toDeployed = ({
   awsName: id.slice(id.lastIndexOf("/") + 1),
   region: typeof outputs.arn === "string" ? outputs.arn.split(":")[3] : undefined,
   isExternal: Boolean(external),
+  isImported: Boolean(importID),
   // The reference is `URN::ID`.
   provider: provider?.split("::").at(-2),
   isProtected: Boolean(protect),
