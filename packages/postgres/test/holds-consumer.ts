@@ -1,6 +1,6 @@
 // The app of the test of waiting timers. A hold is in Postgres, and ends as paid or as expired. A
 // payment that comes after the expiry is refunded, which shows that a timer has overtaken it.
-import { defineEvent, timer } from "@todoke/core";
+import { defineEvent, NotYet, timer } from "@todoke/core";
 import { createConsumer } from "@todoke/lambda/create-consumer";
 import { Pool } from "pg";
 import * as z from "zod";
@@ -56,6 +56,7 @@ const pageViewed = defineEvent({
   schema: Named,
   eventId: ({ id }) => `viewed/${id}`,
   load({ id }) {
+    if (id === "waits") throw new NotYet("the customer");
     if (id === "throws") throw new Error("This event always fails");
     if (id === "crashes") process.kill(process.pid, "SIGKILL");
   },

@@ -32,6 +32,20 @@ async function setPaused(app: App, isPaused: boolean, by: "the API" | "Lambda"):
 const countDeadLetters = async (app: App): Promise<number> =>
   Object(await app.api("/dead-letters")).count;
 
+/** @param open how many dead letters stay open */
+async function redriveUntil(app: App, open: number): Promise<void> {
+  const letters = { reason: "paused_too_long" };
+  const { id } = Object(await app.api("/jobs", { action: "dead_letters.redrive", letters }));
+  // On a slow machine, the API leaves the rest of the job to the sweeper.
+  const isSending = async () => Object(await app.api(`/jobs/${id}`)).state === "running";
+  while (await isSending()) {
+    await app.settle();
+    await app.passMinutes(1);
+  }
+  await expect.poll(() => countDeadLetters(app), SLOW).toBe(open);
+  await app.settle();
+}
+
 test.each([
   { queue: "standard", days: 14, by: "the API", movedOnDay: 11 },
   { queue: "FIFO", days: 4, by: "Lambda", movedOnDay: 3 },
@@ -65,14 +79,26 @@ test.each([
     );
     expect(await app.countHolds()).toEqual({ held: 13 });
 
-    const letters = { reason: "paused_too_long" };
-    await app.api("/jobs", { action: "dead_letters.redrive", letters });
-    await expect.poll(() => countDeadLetters(app), SLOW).toBe(0);
-    await app.settle();
+    await redriveUntil(app, 0);
     expect(await app.passMinutes(1)).toEqual(["none"]);
     await expect.poll(app.countHolds, SLOW).toEqual({ paid: 12, "held expired": 1 });
   },
 );
+
+test("a redriven event that waits has had its turn, so timers go on", async () => {
+  const app = await startHoldSystem(postgres);
+  await app.placeHolds(["unpaid"], 600);
+  await setPaused(app, true, "the API");
+  await app.send("page.viewed", ["waits", "fine"]);
+  app.system.moveClock(11 * DAY_SECONDS);
+  await app.system.sweeper.run();
+  await setPaused(app, false, "the API");
+  await redriveUntil(app, 1);
+  expect(await app.passMinutes(1)).toEqual(["pause_dead_letters"]);
+  await app.passMinutes(7);
+  await expect.poll(app.countHolds, SLOW).toEqual({ "held expired": 1 });
+  expect(await countDeadLetters(app)).toBe(1);
+});
 
 test("the local queue loses what no sweeper has moved, and the Sandbox's clock skips no sweeper", async () => {
   const app = await startHoldSystem(postgres);

@@ -5,6 +5,7 @@ import { LambdaClient } from "@aws-sdk/client-lambda";
 import { SendMessageCommand, type SendMessageRequest } from "@aws-sdk/client-sqs";
 import { DAY_MILLISECONDS as DAY } from "@todoke/core/base/durations";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { storeFailures } from "@todoke/core/dead-letters/store";
 import { originalMessage, toQueueAttributes } from "@todoke/core/messages/attributes";
 import { pass } from "@todoke/local/faults/gateway";
 import { createErrorResponse } from "@todoke/local/faults/wire";
@@ -26,7 +27,7 @@ const listIds = (name: string, length: number): string[] =>
   Array.from({ length }, (_, index) => `${name}-${index}`);
 
 /** Disables the event source mapping. @param oldest CloudWatch's value */
-function startPause(world: World, oldest?: OldestMessage) {
+function startPause(world: World, oldest?: OldestMessage | Error) {
   const mapping = { State: "Disabled", LastModified: new Date(world.clock()) };
   const lambda = Object.assign(new LambdaClient(), {
     send: async () => ({ ...mapping }),
@@ -40,7 +41,8 @@ function startPause(world: World, oldest?: OldestMessage) {
     sweep: (timeLeft: TimeLeft = () => 50_000, reading?: OverviewReading) =>
       watchPausedQueue(reading, timeLeft, {
         operations,
-        oldestMessage: async () => oldest,
+        oldestMessage: () =>
+          oldest instanceof Error ? Promise.reject(oldest) : Promise.resolve(oldest),
         log() {},
       }),
     async send(ids: readonly string[], fields: Partial<SendMessageRequest> = {}): Promise<void> {
@@ -190,6 +192,36 @@ describe("standard queue", () => {
     world.time.ahead += DAY;
     await pause.sweep();
     expect(pause.countQueued()).toBe(0);
+  });
+
+  test("without CloudWatch, the task fails, and still moves the messages by the pause's age", async () => {
+    const pause = startPause(world, new Error("AccessDenied"));
+    await pause.send(["unmeasured"]);
+    await expect(pause.sweep()).rejects.toThrow("AccessDenied");
+    world.time.ahead += 11 * DAY;
+    await pause.sweep();
+    expect(pause.countQueued()).toBe(0);
+  });
+
+  test("a dead letter that is redriven during the pause keeps its cause and its group", async () => {
+    const pause = startPause(world);
+    const message = { body: JSON.stringify(buildOrder("committed")), messageAttributes: {} };
+    const cause = {
+      reason: "not_yet",
+      detail: "No order",
+      facts: { case: "may_be_committed" },
+    } as const;
+    const ids = { id: "committed", sourceMessageId: "committed", kind: "dead_letter" } as const;
+    const failure = { ...ids, ...cause, message, receiveCount: 1, at: world.clock() };
+    await storeFailures([failure], () => 50_000, world.context);
+    const [{ group } = expect.unreachable()] = await world.list();
+    await redrive(world, { message_ids: ["committed"] });
+    world.time.ahead += 11 * DAY;
+    await pause.sweep();
+    expect(pause.countQueued()).toBe(0);
+    expect(await world.list()).toMatchObject([
+      { group, reason: "not_yet", error_case: "may_be_committed" },
+    ]);
   });
 
   test.each(["retry row", "stall"])(

@@ -31,6 +31,8 @@ export interface FirstFacts extends MessagingFacts {
   readonly backlogCountedAt: number | undefined;
   readonly sweeper: SweeperFacts;
   readonly deadLetters: c.DeadLetters;
+  /** Set if each open dead letter of a long pause is being redriven: when the last one was. */
+  readonly pauseRedrivenAt?: number | undefined;
   /** New messages in the dead-letter queue. A message that SQS has moved there has no row yet. */
   readonly queuedDeadLetters: number;
   /** The open rows, and the messages that the sweeper has not turned into rows yet. */

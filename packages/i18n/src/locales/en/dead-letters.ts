@@ -155,7 +155,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     means:
       "The consumer was paused for so long that SQS would have deleted messages, so the sweeper has moved them here. The event itself is not at fault.",
     action:
-      "Resume the consumer, then redrive all of them at once, which keeps their order on a FIFO queue. Timers wait until they are resolved or discarded.",
+      "Resume the consumer, then redrive all of them at once, which keeps their order on a FIFO queue. Timers wait until then.",
   },
 };
 

@@ -1,4 +1,5 @@
 // The first round of reads for the overview: the facts that it always needs, read in parallel.
+
 import { MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import { limits } from "@todoke/core/base/limits";
 import { sumCounts } from "@todoke/core/base/sum";
@@ -26,6 +27,7 @@ import { readConsumerAfter } from "../consumer.ts";
 import type { FirstFacts, SweeperFacts } from "../facts.ts";
 import { readFigures } from "../metrics.ts";
 import { readBacklog } from "./backlog.ts";
+import { readPauseRedriveTime } from "./pause-redrive.ts";
 import { readQueueContent } from "./queues.ts";
 import type { Sources } from "./sources.ts";
 import { readTopic } from "./subscribers.ts";
@@ -76,7 +78,7 @@ export async function readFirstRound(
     context.consumer && readOptional("Lambda", readConsumer()),
     readOptional("Lambda", readDeploys(context, cache)),
   ]);
-  const [ignored, queuedDeadLetters, queuedUndelivered] = await Promise.all([
+  const [ignored, queuedDeadLetters, queuedUndelivered, pauseRedrivenAt] = await Promise.all([
     readIgnored(ignoredItems, cache, context),
     withReadDeadline(
       countWithoutRows("dead_letter", openRows.deadLetters.count, inDeadLetterQueue, context),
@@ -84,6 +86,7 @@ export async function readFirstRound(
     withReadDeadline(
       countWithoutRows("undelivered", openRows.undelivered, inUndeliveredQueue, context),
     ),
+    withReadDeadline(readPauseRedriveTime(openRows.deadLetters, context)),
   ]);
   const eventQueue: QueueFacts = {
     subscriber: undefined,
@@ -107,6 +110,7 @@ export async function readFirstRound(
     logUrl: buildLogUrl(context),
     sweeper,
     deadLetters: openRows.deadLetters,
+    pauseRedrivenAt,
     queuedDeadLetters,
     undelivered: { stored: openRows.undelivered, queued: queuedUndelivered },
     groups: openRows.groups,

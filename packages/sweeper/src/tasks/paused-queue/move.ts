@@ -88,8 +88,9 @@ async function receiveBatch(
 }
 
 /**
- * A message that an operator has redriven during the pause returns to its own dead letter. The
- * others get no event type, so they are one group, which one redrive sends in its order.
+ * A message that an operator has redriven during the pause returns to its own dead letter, with the
+ * cause that it had. The others get no event type, so they are one group, which one redrive sends in
+ * its order.
  */
 async function storeBatch(
   messages: readonly Message[],
@@ -104,16 +105,12 @@ async function storeBatch(
   });
   const redrivenIds = received.flatMap(({ label }) => label?.message_id ?? []);
   const redriven = await readDeadLetters(redrivenIds, context, timeLeft);
-  const failures = received.map(
-    ({ fields, record, label }): FailedMessage => ({
-      ...fields,
-      ...rowOf({ record, body: record.body }, redriven),
-      kind: "dead_letter",
-      reason: PAUSED_TOO_LONG,
-      at,
-      jobId: label?.job_id,
-    }),
-  );
+  const failures = received.map(({ fields, record, label }): FailedMessage => {
+    const { id, message } = rowOf({ record, body: record.body }, redriven);
+    const { reason = PAUSED_TOO_LONG, detail, error_facts, version } = redriven.get(id) ?? {};
+    const cause = { reason, detail, facts: error_facts, version };
+    return { ...fields, ...cause, id, message, kind: "dead_letter", at, jobId: label?.job_id };
+  });
   await storeFailures(failures, timeLeft, context);
 }
 

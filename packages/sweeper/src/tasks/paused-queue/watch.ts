@@ -51,11 +51,13 @@ export async function watchPausedQueue(
   // Any other state is about to change. A deploy passes through `Updating`, and keeps the pause.
   if (State !== "Disabled") return NOT_RUN;
 
-  const [{ waiting, in_flight }, retentionSeconds, sentTimes] = await Promise.all([
+  const measuring = options.oldestMessage?.(queues.events);
+  const [{ waiting, in_flight }, retentionSeconds, oldest] = await Promise.all([
     countMessages(queues.events, context),
     readRetentionSeconds(timeLeft, context),
-    listSentTimes(reading, options),
+    measuring?.catch(() => undefined),
   ]);
+  const sentTimes = [...(oldest ? [oldest.at] : []), ...listSentTimes(reading)];
   const now = context.clock();
   const depth = waiting + in_flight;
   const changedAt = LastModified?.getTime() ?? now;
@@ -66,6 +68,8 @@ export async function watchPausedQueue(
   if (!state.is_moving || depth === 0) {
     // A missing permission must alert now, and not days later, when the messages are about to go.
     for (const probe of [probeReceive, probeDelete]) await probe(sqs, queues.events, callOptions());
+    // So must a failure of CloudWatch, without which an old message can seem young.
+    if (depth > 0) await measuring;
     return undefined;
   }
   let moved = 0;
@@ -102,25 +106,17 @@ async function readRetentionSeconds(
 }
 
 /**
- * The evidence of messages from before the pause. On a standard queue, CloudWatch leaves out a
- * message that was received three times. Such a message has a retry row, unless the consumer has
- * crashed or could not start, and that shows as a stall.
+ * On a standard queue, CloudWatch leaves out a message that was received three times. Such a message
+ * has a retry row, unless the consumer has crashed or could not start, and that shows as a stall.
  */
-async function listSentTimes(
-  reading: OverviewReading | undefined,
-  { operations, oldestMessage }: Options,
-): Promise<number[]> {
-  const measured = await oldestMessage?.(operations.queues.events).catch(() => undefined);
+function listSentTimes(reading: OverviewReading | undefined): number[] {
   const retryRows = reading?.facts.queues[0].content?.retries.rows ?? [];
   const stalledSince = reading?.overview.pipeline.consumer.since;
   const times = [
     stalledSince,
     ...retryRows.flatMap(({ sent_at, first_at }) => [sent_at, first_at]),
   ];
-  return [
-    ...(measured ? [measured.at] : []),
-    ...times.filter((time) => time !== undefined).map(Date.parse),
-  ];
+  return times.filter((time) => time !== undefined).map(Date.parse);
 }
 
 /** @returns a check that notices a resume through the API at once, and any other within a second */
