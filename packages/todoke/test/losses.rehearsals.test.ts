@@ -11,7 +11,6 @@ import { statementIn, writeConfiguration } from "./wiring-app.ts";
 
 const OSAKA = 'provider: new aws.Provider("Osaka", { region: "ap-northeast-3" })';
 const TEAM = 'parent: new $util.ComponentResource("shop:index:Team", "Team")';
-const ALL_WORK = /Queue$|DeadLetterRowsTable$/;
 const table = (name: string) =>
   `new sst.aws.Dynamo("${name}", { fields: { event_id: "string" }, primaryIndex: { hashKey: "event_id" } })`;
 
@@ -28,9 +27,9 @@ describe("a harmful change is refused, and goes through with its statement", () 
   test("a renamed subscriber", async () => {
     const said = await change(
       component("STATEMENT") + mail("", "Post"),
-      stage.namesOf(/^MailQueueQueue$/),
+      stage.namesOf(/^Mail(QueueQueue|InboxTable)$/),
     );
-    expect(said).toContain("have an empty inbox");
+    expect(said).toContain("Post would start with an empty one");
   });
 
   test("a name for a queue", async () => {
@@ -78,7 +77,10 @@ describe("a harmful change is refused, and goes through with its statement", () 
   });
 
   test("a new parent", async () => {
-    await change(component("STATEMENT", TEAM) + mail("", "Post"), stage.namesOf(ALL_WORK));
+    await change(component("STATEMENT", TEAM) + mail("", "Post"), [
+      ...stage.namesOf(/Queue$|DeadLetterRowsTable$/),
+      "restored",
+    ]);
   });
 
   test("another region", async () => {

@@ -29,7 +29,7 @@ describe("a deploy is refused before any resource changes", () => {
 
   test("for a renamed component", async () => {
     // A URN has only the types of the parents, so the subscriber keeps its queue.
-    const lost = stage.namesOf(/^Invoices.*(Queue|DeadLetterRowsTable)$/);
+    const lost = stage.namesOf(/^Invoices.*(Queue|(Inbox|DeadLetterRows)Table)$/);
     await stage.expectRefusal(component("", "", "Billing") + mail(), lost);
   });
 

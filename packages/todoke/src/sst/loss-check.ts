@@ -1,15 +1,16 @@
 // Compares what the app declares with the stage's last deploy, and tells the gate what would be lost.
 import { findDeployed, noteAliases } from "./identity.ts";
+import {
+  describeLeftInbox,
+  findLostInbox,
+  isEmpty,
+  listDeployedReaders,
+  type PlannedInbox,
+  type ReaderKind,
+} from "./inbox-losses.ts";
 import { warnOfSstMismatch } from "./insides.ts";
 import { createLossGate } from "./loss-gate.ts";
-import {
-  describeLostWork,
-  findDeployedInbox,
-  findLostInbox,
-  holdsWork,
-  type Loss,
-  type PlannedInbox,
-} from "./losses.ts";
+import { describeLostWork, holdsWork, type Loss } from "./losses.ts";
 import { findReplacingChange } from "./replacement.ts";
 import { type DeployedResource, readDeployed } from "./state.ts";
 import {
@@ -41,7 +42,7 @@ export interface LossCheck {
    * @param owner the component for the consumer, and the queue of AWS for a subscriber
    * @returns an output that resolves when the function may get this inbox
    */
-  watchInbox(reader: string, owner: $util.Resource, inbox: sst.aws.Dynamo): Dependencies;
+  watchInbox(functionName: string, owner: $util.Resource, inbox: sst.aws.Dynamo): Dependencies;
 }
 
 let ofApp: LossCheck | undefined;
@@ -77,8 +78,23 @@ function createLossCheck(
   const declaredComponents = new Set<string | undefined>();
   const gate = createLossGate(() => {
     if (missing.size > 0) noteDeclared();
-    return [...[...missing].map((old) => describeLostWork(old)), ...changes];
+    return [...[...missing].map((old) => describeLostWork(old)), ...changes, ...listLeftInboxes()];
   });
+
+  const readers = listDeployedReaders();
+  const usedInboxes = new Set<string | undefined>();
+  /** A new function of each kind that starts with an empty inbox. */
+  const startsEmpty = new Map<ReaderKind, string>();
+  function listLeftInboxes(): Loss[] {
+    return readers.flatMap((old) => {
+      const { kind, owner, inbox } = old;
+      const isGone = kind === "consumer" ? !declaredComponents.has(owner.urn) : missing.has(owner);
+      const newFunction = startsEmpty.get(kind);
+      return isGone && newFunction && !usedInboxes.has(inbox)
+        ? describeLeftInbox(old, newFunction)
+        : [];
+    });
+  }
 
   // The app can also take over a queue with an alias, or make its own a child of the component.
   const noted = new WeakSet<$util.Resource>();
@@ -149,12 +165,17 @@ function createLossCheck(
       watch(queue, QUEUE, () => ({ fifoQueue: findFifo() }));
     },
     watchTable: (table) => watch(table, TABLE),
-    watchInbox(reader, owner, inbox) {
+    watchInbox(functionName, owner, inbox) {
       watch(inbox, TABLE);
-      const loss = findDeployed(owner).apply((old) => {
-        const before = old && findDeployedInbox(old);
-        return before && planInbox(inbox).apply((after) => findLostInbox(reader, before, after));
-      });
+      const kind = $util.resourceType(owner) === QUEUE ? "subscriber" : "consumer";
+      const loss = findDeployed(owner).apply((deployed) =>
+        planInbox(inbox).apply((planned) => {
+          usedInboxes.add(planned.name);
+          if (deployed === undefined && isEmpty(planned)) startsEmpty.set(kind, functionName);
+          const old = readers.find((reader) => reader.owner === deployed);
+          return old && findLostInbox(functionName, old, planned);
+        }),
+      );
       const dependencies = holdFor($output(loss));
       inboxHolds.set(inbox, dependencies);
       return dependencies;
