@@ -12,7 +12,7 @@ import {
 } from "../base/app.ts";
 import { OtherComponentFailed, UsageError } from "../base/usage-error.ts";
 import { toDeclaredName } from "../lambda/functions.ts";
-import { scanWaitingEvents } from "../system/ledger.ts";
+import { countOpenDeadLetters, scanWaitingEvents } from "../system/ledger.ts";
 import { type Demo, startDemo } from "../system/producer.ts";
 import { type System, type SystemSettings, startSystem } from "../system/system.ts";
 import type { Web } from "../web/web.ts";
@@ -316,13 +316,14 @@ async function showCounts(components: readonly System[]): Promise<void> {
   const collectors = [...new Set(components.map(({ notifications }) => notifications))];
   const progress = createProgress(process.stdout);
   while (!ending.signal.aborted) {
-    const { skipped = 0, "dead-lettered": dead = 0, "subscriber done": handled = 0 } = counts;
+    const { skipped = 0, "subscriber done": handled = 0 } = counts;
     const rolledBack = counts["rolled-back"] ? `   rolled back ${counts["rolled-back"]}` : "";
-    // The index cannot be read during a reset or an injected outage.
+    // The tables cannot be read during a reset or an injected outage.
     const waiting = await Promise.all(components.map(scanWaitingEvents)).then(
       (eventsPerComponent) => sum(eventsPerComponent.map(({ size }) => size)),
       () => "?",
     );
+    const dead = await Promise.all(components.map(countOpenDeadLetters)).then(sum, () => "?");
     const published = sum(collectors.map(({ count }) => count));
     const queued = sum(
       components.map((component) => countMessagesInQueue(component, component.messaging.events)),

@@ -50,6 +50,7 @@ test("npm start runs the example's API, and shows the events of its webhook", as
   };
   expect([await post("b3RoZXI="), await post(secret)]).toEqual([401, 200]);
   await expect.poll(command.output).toMatch(/Dead letter.*shop\.unknown/);
+  await expect.poll(command.output).toMatch(/skipped duplicates \d+ +dead letters [1-9]/);
   if (demoWebhook) {
     const events = async () => (await fetch(`http://localhost:${page}/api/v1/events`)).text();
     await expect.poll(events).toContain('"event_id":"shop/');
