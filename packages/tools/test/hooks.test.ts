@@ -43,5 +43,7 @@ test("only the files of core's hooks folder hook into Node", () => {
       'subscribe("net.client.socket"',
     ],
     "core/src/hooks/unused-transactions.ts": storage,
+    // It runs only in the process of a deploy.
+    "todoke/src/sst/loss-gate.ts": ["process.once"],
   });
 });
