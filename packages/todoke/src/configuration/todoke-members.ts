@@ -7,6 +7,7 @@ const MEMBERS = new Set([
   ...["url", "alarmTopic"],
   // An app's subclass can read the private ones too.
   ...["component", "quickRetries", "fifo", "suppliedTopic", "preflight", "partOptions", "alarms"],
+  "lossCheck",
   ...["undeliveredPolicy", "subscriptions", "subscriberStorage"],
   // Of Pulumi's `ComponentResource`. Its internal names begin with two underscores.
   ...["urn", "getProvider", "getData", "registerOutputs"],

@@ -44,8 +44,8 @@ function listIdentities(resource: $util.Resource | undefined): $util.Output<Iden
   const [type, name] = [$util.resourceType(resource), $util.resourceName(resource)];
   const parents = listIdentities(findParent(resource));
   const aliases = (givenAliases.get(resource) ?? readAliases(resource)).map((given) =>
-    $output(given).apply((alias): $util.Input<Identity> => {
-      if (typeof alias === "string") return parseUrn(alias);
+    $output(given).apply((alias): $util.Output<Identity> => {
+      if (typeof alias === "string") return $output(parseUrn(alias));
       const formerParents = "parent" in alias ? listIdentitiesOfParent(alias.parent) : parents;
       return formerParents.apply(([parent]) =>
         placeUnder(parent, alias.type ?? type, alias.name ?? name),

@@ -112,7 +112,7 @@ function createLossCheck(
       if (loss) changes.push(loss);
     });
     gate.waitFor(recorded);
-    return $output({ recorded, fact }).apply(({ fact: loss }) =>
+    return $output({ recorded, fact }).apply(async ({ fact: loss }) =>
       loss ? gate.pass(({ name }) => name === loss.name) : [],
     );
   }
@@ -137,10 +137,10 @@ function createLossCheck(
   }
 
   function planInbox(inbox: sst.aws.Dynamo): $util.Output<PlannedInbox> {
-    return inbox.nodes.table.apply((table): $util.Input<PlannedInbox> => {
+    return inbox.nodes.table.apply((table): $util.Output<PlannedInbox> => {
       const { child, plan } = plans.get(table) ?? {};
       if (child === undefined || plan === undefined) return planUnwatchedInbox(inbox, table);
-      if (child.opts.import) return { name: child.opts.import, mayBeRestored: true };
+      if (child.opts.import) return $output({ name: child.opts.import, mayBeRestored: true });
       return plan.apply(({ old, change }) => {
         const kept = change ? undefined : old;
         const mayBeRestored = kept?.isImported || restoresBackup(child.props);

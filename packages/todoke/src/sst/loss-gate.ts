@@ -41,10 +41,14 @@ export function createLossGate(listLosses: () => readonly Loss[]): LossGate {
     }
   }
 
-  let next: NodeJS.Immediate | undefined;
+  let isScheduled = false;
   function decideSoon(): void {
-    clearImmediate(next);
-    next = setImmediate(decide);
+    if (isScheduled) return;
+    isScheduled = true;
+    setImmediate(() => {
+      isScheduled = false;
+      decide();
+    });
   }
 
   // After another error, the app may not have declared everything. Pulumi reports that error.

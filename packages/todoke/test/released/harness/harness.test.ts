@@ -11,11 +11,11 @@ test("the packed file has no file of these tests", async () => {
 });
 
 // The apps get their libraries by links, so no package manager would report a narrower range.
-test("the package accepts each library that 0.6 accepts, and requires only SST", async () => {
+test("the package accepts any version of each library, and requires only SST", async () => {
   const manifest = await shell(root, `tar xzOf "${await packedFile()}" package/package.json`);
   const { peerDependencies, peerDependenciesMeta } = JSON.parse(manifest);
   const { sst, ...others } = peerDependencies;
-  expect(sst.split(" || ")).toContain("^4.2.0");
+  expect(sst.split(" || ")).toContain("^4.2.6");
   for (const [name, range] of Object.entries(others))
     expect([range, peerDependenciesMeta[name]], name).toEqual(["*", { optional: true }]);
 });
