@@ -80,7 +80,7 @@ function isRootRoute(domain: string, entry: string): boolean {
 function listDeclaredRoutes(router: sst.aws.Router): Route[] {
   return listDeclaredResources(router).flatMap(({ name: declared, resource }) => {
     const name = /^(.*)RoutesUpdate\.sst\.aws\.KvRoutesUpdate$/.exec(declared)?.[1];
-    const { store, entry }: Partial<Route> = Object(resource);
+    const { store, entry }: Partial<Route> = resource as object;
     return name !== undefined && entry !== undefined ? [{ name, store, entry }] : [];
   });
 }
