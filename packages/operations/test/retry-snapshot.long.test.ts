@@ -2,9 +2,9 @@ import { hash } from "node:crypto";
 import { gunzipSync } from "node:zlib";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import { flags, kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow, putOpsItem, toOpsItem } from "@todoke/core/ops/store";
+import { deleteOpsRow, getOpsRow, putOpsItem, toOpsItem } from "@todoke/core/ops/store";
 import { toOpsTable } from "@todoke/core/ops/table";
-import { createRetryRows, listRetryKinds, type RetryUpdate } from "@todoke/core/retrying/rows";
+import { listRetryKinds, type RetryUpdate } from "@todoke/core/retrying/rows";
 import { pass } from "@todoke/local/faults/gateway";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { createCache, noCache } from "@todoke/operations/base/cache";
@@ -65,11 +65,10 @@ async function add(length: number, columns: Partial<RetryColumns>, secondsAgo = 
   return retries;
 }
 
-const finish = (retries: readonly RetryUpdate[]) =>
-  createRetryRows({ ...toOpsTable(world.direct, "Ops"), clock: world.clock }).remove(
-    retries.map(({ row }) => row),
-    () => 60_000,
-  );
+/** Not with the consumer's own code, which gives up after two seconds. */
+async function finish(retries: readonly RetryUpdate[]): Promise<void> {
+  for (const { row } of retries) await deleteOpsRow(row, toOpsTable(world.direct, "Ops"));
+}
 
 async function rowsReadBy(path: string): Promise<number> {
   let rows = 0;
