@@ -1,5 +1,5 @@
 // The rule that holds timers back, in a model with AWS's late counts and late ages.
-// postgres/test/timers-wait.system.postgres.test.ts does the same with real processes.
+// postgres/test/timers-wait.system.rehearsals.test.ts does the same with real processes.
 import { isoTime } from "@todoke/core/base/time";
 import type { TimerState } from "@todoke/core/ops/timer-state";
 import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";

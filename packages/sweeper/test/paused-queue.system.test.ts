@@ -1,5 +1,5 @@
 // The task "paused queue" on real queues and tables, with a clock that stands still.
-// postgres/test/long-pause.system.postgres.test.ts tells the whole story with real processes.
+// postgres/test/long-pause.system.rehearsals.test.ts tells the whole story with real processes.
 import { randomBytes } from "node:crypto";
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import { SendMessageCommand, type SendMessageRequest } from "@aws-sdk/client-sqs";
