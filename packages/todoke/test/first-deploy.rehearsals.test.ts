@@ -59,34 +59,38 @@ async function follow(
   return { aws, deployed, run, api, check: () => run(check) };
 }
 
-test("an app of one's own deploys, passes its check, and keeps its tables", slow, async () => {
-  await using cleanup = new AsyncDisposableStack();
-  const app = mkdtempSync(join(tmpdir(), "todoke-first-deploy-"));
-  cleanup.defer(() => rmSync(app, { recursive: true, force: true }));
-  await installInto(app);
-  writeExample(app);
-  // The check calls the dashboard, and no stand-in has CloudFront.
-  await shell(
-    app,
-    "sed -i.old 's/tables: \\[billing\\],/& dashboard: { router: false },/' sst.config.ts",
-  );
-  const commands = block("first-deploy.md", "npx todoke token").split("\n");
-  const { aws, deployed, run, api, check } = await follow(commands, app, cleanup);
-  expect(await check()).toMatch(/^The stage hanako passed/m);
+test(
+  "an app of one's own deploys, passes its check, and is removed with its tables",
+  slow,
+  async () => {
+    await using cleanup = new AsyncDisposableStack();
+    const app = mkdtempSync(join(tmpdir(), "todoke-first-deploy-"));
+    cleanup.defer(() => rmSync(app, { recursive: true, force: true }));
+    await installInto(app);
+    writeExample(app);
+    // The check calls the dashboard, and no stand-in has CloudFront.
+    await shell(
+      app,
+      "sed -i.old 's/tables: \\[billing\\],/& dashboard: { router: false },/' sst.config.ts",
+    );
+    const commands = block("first-deploy.md", "npx todoke token").split("\n");
+    const { aws, deployed, run, api, check } = await follow(commands, app, cleanup);
+    expect(await check()).toMatch(/^The stage hanako passed/m);
 
-  const queue = find(aws.lastChange().resources, "sqs/queue:Queue", "InvoicesQueueQueue");
-  const MessageBody = JSON.stringify(invoice("I-1", "C-7", 300));
-  await deployed.clients.sqs.send(
-    new SendMessageCommand({ QueueUrl: String(queue.outputs.url), MessageBody }),
-  );
-  await expect.poll(() => api("/event-count?state=sent")).toMatchObject({ count: 1 });
+    const queue = find(aws.lastChange().resources, "sqs/queue:Queue", "InvoicesQueueQueue");
+    const MessageBody = JSON.stringify(invoice("I-1", "C-7", 300));
+    await deployed.clients.sqs.send(
+      new SendMessageCommand({ QueueUrl: String(queue.outputs.url), MessageBody }),
+    );
+    await expect.poll(() => api("/event-count?state=sent")).toMatchObject({ count: 1 });
 
-  await run("npx sst remove --stage hanako");
-  const retainedOf = (type: string) =>
-    new Set(ofType(aws.lastChange().removed, type).map(({ retain }) => retain));
-  expect(retainedOf("dynamodb/table:Table")).toEqual(new Set([true]));
-  expect(retainedOf("sqs/queue:Queue")).toEqual(new Set([false]));
-});
+    await run("npx sst remove --stage hanako");
+    const retainedOf = (type: string) =>
+      new Set(ofType(aws.lastChange().removed, type).map(({ retain }) => retain));
+    expect(retainedOf("dynamodb/table:Table")).toEqual(new Set([false]));
+    expect(retainedOf("sqs/queue:Queue")).toEqual(new Set([false]));
+  },
+);
 
 test("a fresh clone deploys the example app, and removes it completely", slow, async () => {
   await using cleanup = new AsyncDisposableStack();

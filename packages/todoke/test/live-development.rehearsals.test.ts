@@ -28,7 +28,6 @@ const ways = [
     send: block(PAGE, "npx sst shell --stage hanako -- npm"),
     definition: "packages/orders/src/order-placed.ts",
     consumer: "packages/functions/src/consumer.ts",
-    keepsTables: false,
   },
   {
     name: "an own app",
@@ -38,7 +37,6 @@ const ways = [
     send: block(PAGE, "npx sst shell --stage hanako -- node"),
     definition: "src/events.ts",
     consumer: "src/consumer.ts",
-    keepsTables: true,
   },
 ];
 
@@ -96,5 +94,5 @@ test.for(ways)("the page works in $name", async (way, { skip, onTestFinished }) 
   await stage.run("shell", block(PAGE, "npx sst remove"));
   expect(await stage.run("resources")).toEqual([]);
   const tables = ofType(await stage.run("removed"), "dynamodb/table:Table");
-  expect(new Set(tables.map(({ retain }) => retain))).toEqual(new Set([way.keepsTables]));
+  expect(new Set(tables.map(({ retain }) => retain))).toEqual(new Set([false]));
 });

@@ -13,6 +13,7 @@ import {
   expectWired,
   namesOf,
   providerOf,
+  statementIn,
   wiring,
   writeConfiguration,
 } from "./wiring-app.ts";
@@ -64,8 +65,9 @@ test("sst diff can plan a new stage", async () => {
 test("a provider that the app adds moves the whole component", async () => {
   const run = (
     opts: string,
+    statement = "",
   ) => `const provider = new aws.Provider("Osaka", { region: "ap-northeast-3" });
-    const invoices = new Todoke("Invoices", base, ${opts});
+    const invoices = new Todoke("Invoices", { ...base, ${statement} }, ${opts});
     invoices.subscribe("Mail", { handler });
     invoices.topic.subscribe("Audit", handler);`;
   // As after a failed deploy, only some parts have moved.
@@ -74,11 +76,9 @@ test("a provider that the app adds moves the whole component", async () => {
     `$transform(aws.dynamodb.Table, (_, opts, name) => { if (name === "InvoicesOpsTable") opts.provider = provider; }); ${run("{}")}`,
     "--dev",
   );
-  const { resources, said } = await deploy(
-    "moved",
-    run("{ providers: [provider], retainOnDelete: false }"),
-    "--dev",
-  );
+  const opts = "{ providers: [provider], retainOnDelete: false }";
+  const refused = await deploy("moved", run(opts), "--dev");
+  const { resources, said } = await deploy("moved", run(opts, statementIn(refused.said)), "--dev");
   expect(find(resources, "dynamodb/table:Table", "MailInboxTable").retain).toBe(true);
   const ofAws = resources.filter(({ type }) => type.startsWith("aws:"));
   expect([...new Set(ofAws.map(providerOf))], said).toEqual(["Osaka"]);

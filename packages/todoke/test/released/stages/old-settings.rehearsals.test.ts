@@ -64,11 +64,11 @@ test.runIf(hasHistory)(
   "an inbox of 0.5 moves to its provider's region only if the app asks",
   async () => {
     const deploy = await openApp("0.5", "--stage", "hanako", "--dev");
-    const run = (subscribers: string) => `
+    const run = (subscribers: string, statement = "") => `
     const provider = new aws.Provider("Osaka", { region: "ap-northeast-3" });
     const other = new aws.Provider("Other", { region: "ap-northeast-3" });
     $transform(sst.aws.Dynamo, (_, opts, name) => { if (name === "PointsInbox") opts.provider ??= other; });
-    const invoices = new Todoke("Invoices", { ...base, onCall: ["oncall@example.com"] }, { provider });
+    const invoices = new Todoke("Invoices", { ...base, onCall: ["oncall@example.com"], ${statement} }, { provider });
     invoices.topic.subscribe("Audit", handler);
     invoices.alarmTopic.subscribe("Pager", handler);
     invoices.subscribe("Points", { handler });
@@ -90,7 +90,10 @@ test.runIf(hasHistory)(
     const advice = /transform: \{.*\}/.exec(upgraded.said)?.[0];
     const asked = await deploy(
       "today",
-      run(`invoices.subscribe("Mail", { handler, ${advice} }); ${stock}`),
+      run(
+        `invoices.subscribe("Mail", { handler, ${advice} }); ${stock}`,
+        `remove: ["${inboxOf(old, "Mail").id}"]`,
+      ),
     );
     expect(providerOf(inboxOf(asked, "Mail"))).toBe("Osaka");
     expect(asked.said).not.toContain("Warning");
