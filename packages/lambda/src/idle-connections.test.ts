@@ -41,7 +41,7 @@ async function start() {
     };
   }
   const call = async (client = ownClient) => (await begin(client))();
-  return { settings, begin, call };
+  return { settings, begin, call, ownClient };
 }
 
 const moveClock = (milliseconds: number) => vi.setSystemTime(Date.now() + milliseconds);
@@ -54,6 +54,20 @@ test("a connection is reused for five seconds after each call, and no longer", a
     used.push(await call());
   }
   expect(used).toEqual([1, 1, 1, 2, 2, 3]);
+});
+
+test("the connections after a pause share one TLS context", async () => {
+  const { call, ownClient } = await start();
+  const callAfterPause = async () => {
+    moveClock(6_000);
+    await call();
+    const { httpsAgent } = Object(ownClient.config.requestHandler).httpHandlerConfigs();
+    return httpsAgent.options.secureContext;
+  };
+  await call();
+  const first = await callAfterPause();
+  expect(first).toBeDefined();
+  expect(await callAfterPause()).toBe(first);
 });
 
 test("each connection has its own idle time", async () => {
