@@ -35,7 +35,7 @@ export function createApi(context: ApiContext) {
     .route("/", typeFiguresRoutes(context, cache))
     .route("/", erasingRoutes(context))
     .route("/", sweeperRoutes(context))
-    .route("/", activityRoutes(context))
+    .route("/", activityRoutes(context, cache))
     .route("/", sandboxRoutes(context));
 
   const app = new OpenAPIHono<Env>({

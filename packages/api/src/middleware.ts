@@ -3,6 +3,7 @@ import { errorName, errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { KeysUnread } from "@todoke/core/dynamodb/get-items";
+import { wasAccepted } from "@todoke/operations/activity/activity";
 import { countLambdaBytes, MAX_RESPONSE_BYTES } from "@todoke/operations/base/answer-size";
 import { ApiProblem } from "@todoke/operations/base/problem";
 import { Problem, type ProblemCode, problemCodes } from "@todoke/operations/contract";
@@ -71,9 +72,30 @@ export const createMiddleware = (context: ApiContext): MiddlewareHandler<Env>[] 
   },
   limitRequestSize,
   limitResponseSize,
+  reportRepetitions(context),
   // Again, so that the response to a route's error gets the headers above.
   throwOnlyErrors,
 ];
+
+/** The refusals that an action's own effect, or the time since then, can cause in its retry. */
+const STATE_STATUSES: readonly number[] = [400, 404, 409];
+
+/**
+ * An action checks the state before it uses its idempotency key. So the retry of a restart that has
+ * worked would get `not_parked`, as if nothing had been done. It gets `repeated` instead.
+ */
+const reportRepetitions =
+  (context: ApiContext): MiddlewareHandler<Env> =>
+  async (http, next) => {
+    await next();
+    const key = http.req.header("idempotency-key");
+    // Unset if no route matches.
+    const caller = http.get("caller") as Caller | undefined;
+    const mayBeRetry = http.req.method !== "GET" && STATE_STATUSES.includes(http.res.status);
+    if (mayBeRetry && key && caller && (await wasAccepted(caller.name, key, context))) {
+      throw new ApiProblem("repeated");
+    }
+  };
 
 const limitRequestSize: MiddlewareHandler<Env> = (http, next) => {
   const isCorrection = /^\/api\/v1\/dead-letters\/[^/]+\/(check|correct)$/.test(http.req.path);

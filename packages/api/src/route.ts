@@ -90,7 +90,7 @@ export function route<
 
 /** The request of a write: a JSON body, and an optional key that makes retries safe for a week. */
 const buildWriteRequest = <Schema extends z.ZodType>(schema: Schema) => ({
-  headers: z.object({ "idempotency-key": z.string().min(8).max(200).optional() }),
+  headers: z.object({ "idempotency-key": c.IdempotencyKey.optional() }),
   body: { required: true as const, content: { "application/json": { schema } } },
 });
 

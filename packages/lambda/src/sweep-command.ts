@@ -28,5 +28,8 @@ const lines: readonly (readonly [string, string | number])[] = [
   ...(run.error === undefined ? [] : [["last error", run.error] as const]),
 ];
 process.stdout.write(dryRun ? "Dry run: nothing was changed.\n" : "");
-for (const [name, value] of lines) process.stdout.write(`  ${name.padEnd(20)}${value}\n`);
+// A paused run has counted nothing.
+for (const [name, value] of run.status === "paused" ? lines.slice(0, 1) : lines) {
+  process.stdout.write(`  ${name.padEnd(20)}${value}\n`);
+}
 process.exitCode = run.status === "done" || run.status === "paused" ? 0 : 1;

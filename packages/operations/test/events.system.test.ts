@@ -2,9 +2,10 @@ import { PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { receiptOf } from "@todoke/core/inbox/receipt";
 import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
 import { pass } from "@todoke/local/faults/gateway";
+import type { Role } from "@todoke/operations/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { buildOrder } from "@todoke/testing/domain";
-import { buildRowWithoutNotification } from "@todoke/testing/fill";
+import { buildRowWithoutNotification, buildStoppedRow, putRows } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 
@@ -85,6 +86,26 @@ test("a retry with the same key does nothing twice, even when the first answer w
   });
   const { timeline } = await world.get("/events/retry-1");
   expect(timeline.filter(({ kind }: { kind: string }) => kind === "action")).toHaveLength(1);
+});
+
+test("a retry gets `repeated` although its own effect has changed the state", async () => {
+  await world.process(buildOrder("retry-2"));
+  const headers = { "idempotency-key": "another-click" };
+  const ask = (path: string, as: Role = "operator") =>
+    world.ask(path, { as, body: because, headers });
+  const isAccepted = async (as: Role) =>
+    (await world.ask("GET /activity/requests/another-click", { as })).body.accepted;
+  expect((await ask("POST /events/retry-2/republish")).body.code).toBe("already_sent");
+  expect(await isAccepted("operator")).toBe(false);
+
+  await putRows(world.direct, "ProcessedEvents", [buildStoppedRow("retry-3")]);
+  expect((await ask("POST /events/retry-3/unpark")).status).toBe(200);
+  expect((await ask("POST /events/retry-3/unpark")).body.code).toBe("repeated");
+  expect(await isAccepted("operator")).toBe(true);
+  // A key belongs to its caller.
+  expect(await isAccepted("admin")).toBe(false);
+  expect((await ask("POST /events/retry-3/unpark", "admin")).body.code).toBe("not_parked");
+  await ask("POST /sweeper/run", "admin");
 });
 
 test("a republish that SNS refuses stays pending with its error, and the sweeper retries", async () => {

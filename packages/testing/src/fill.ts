@@ -6,7 +6,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { SHARD_COUNT } from "@todoke/core/dead-letters/items";
 import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
-import { shardOf } from "@todoke/core/inbox/row";
+import { shardOf, stoppedPartition } from "@todoke/core/inbox/row";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import { toOpsTable } from "@todoke/core/ops/table";
@@ -50,6 +50,12 @@ export function buildSentRow(event_id: string, customer_id = "C-42", at = Date.n
     wrote: [{ table: "Orders", key: { order_id: event_id } }],
     ttl: Math.floor(at / 1_000) + 30 * 86_400,
   };
+}
+
+export function buildStoppedRow(event_id: string) {
+  const { sent_at, sent_by, message_id, ttl, ...row } = buildSentRow(event_id);
+  const times = { due_at: sent_at, parked_at: sent_at };
+  return { ...row, ...times, status: "pending", pending_shard: stoppedPartition(row.shard) };
 }
 
 /** The inbox row of an event that was recorded without a notification. */

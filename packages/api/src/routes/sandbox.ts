@@ -3,6 +3,7 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
 import { ApiProblem } from "@todoke/operations/base/problem";
 import * as c from "@todoke/operations/contract";
+import type { Context } from "hono";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";
@@ -12,7 +13,29 @@ function requireSandbox({ sandbox }: ApiContext) {
   return sandbox;
 }
 
-export const sandboxRoutes = (context: ApiContext) =>
+const MAX_RESULTS = 100;
+
+/**
+ * Runs an action once for each `Idempotency-Key`, and gives a retry the same result. The keys are
+ * in memory, because the sandbox also acts while DynamoDB refuses writes, and a reset deletes all
+ * rows.
+ */
+function createOnce() {
+  const results = new Map<string, Promise<unknown>>();
+  return <Result>(http: Context<Env>, act: () => Promise<Result>): Promise<Result> => {
+    const key = http.req.header("idempotency-key");
+    if (key === undefined) return act();
+    const name = JSON.stringify([http.var.caller.name, http.req.path, key]);
+    // One path always has one type.
+    const result = (results.get(name) as Promise<Result> | undefined) ?? act();
+    results.set(name, result);
+    result.catch(() => results.delete(name));
+    for (const old of [...results.keys()].slice(0, -MAX_RESULTS)) results.delete(old);
+    return result;
+  };
+}
+
+export const sandboxRoutes = (context: ApiContext, once = createOnce()) =>
   new OpenAPIHono<Env>()
     .openapi(route("get", "/sandbox", "operator", "Get the injected faults", c.Sandbox), (http) =>
       http.json(requireSandbox(context).read(), 200),
@@ -27,7 +50,10 @@ export const sandboxRoutes = (context: ApiContext) =>
       route("post", "/sandbox/events", "operator", "Send demo events", c.SentEvents, {
         body: c.SendBody,
       }),
-      async (http) => http.json(await requireSandbox(context).send(http.req.valid("json")), 200),
+      async (http) => {
+        const send = () => requireSandbox(context).send(http.req.valid("json"));
+        return http.json(await once(http, send), 200);
+      },
     )
     .openapi(
       route(
@@ -40,7 +66,7 @@ export const sandboxRoutes = (context: ApiContext) =>
       ),
       async (http) => {
         const { messages } = http.req.valid("json");
-        await requireSandbox(context).sendMessages(messages);
+        await once(http, () => requireSandbox(context).sendMessages(messages));
         return http.json({ messages: messages.length }, 200);
       },
     )
@@ -53,15 +79,19 @@ export const sandboxRoutes = (context: ApiContext) =>
         c.ClockMoved,
         { body: c.ClockBody },
       ),
-      async (http) =>
-        http.json(await requireSandbox(context).moveClock(http.req.valid("json").seconds), 200),
+      async (http) => {
+        const move = () => requireSandbox(context).moveClock(http.req.valid("json").seconds);
+        return http.json(await once(http, move), 200);
+      },
     )
     .openapi(
       route("post", "/sandbox/park", "operator", "Create a stopped event", c.StoppedEvent, {
         body: z.object({}),
       }),
-      async (http) =>
-        http.json({ event_id: await requireSandbox(context).stopEvent(http.var.caller.name) }, 200),
+      async (http) => {
+        const stop = () => requireSandbox(context).stopEvent(http.var.caller.name);
+        return http.json({ event_id: await once(http, stop) }, 200);
+      },
     )
     .openapi(
       route(
@@ -72,7 +102,10 @@ export const sandboxRoutes = (context: ApiContext) =>
         c.RecoveryStep,
         { body: z.object({}) },
       ),
-      async (http) => http.json(await requireSandbox(context).refuse(http.var.caller.name), 200),
+      async (http) => {
+        const refuse = () => requireSandbox(context).refuse(http.var.caller.name);
+        return http.json(await once(http, refuse), 200);
+      },
     )
     .openapi(
       route(
@@ -83,8 +116,10 @@ export const sandboxRoutes = (context: ApiContext) =>
         c.RecoveryStep,
         { body: c.RecoverBody },
       ),
-      async (http) =>
-        http.json(await requireSandbox(context).recover(http.req.valid("json").event_id), 200),
+      async (http) => {
+        const recover = () => requireSandbox(context).recover(http.req.valid("json").event_id);
+        return http.json(await once(http, recover), 200);
+      },
     )
     .openapi(
       route(
@@ -95,5 +130,5 @@ export const sandboxRoutes = (context: ApiContext) =>
         c.Sandbox,
         { body: z.object({}) },
       ),
-      async (http) => http.json(await requireSandbox(context).reset(), 200),
+      async (http) => http.json(await once(http, () => requireSandbox(context).reset()), 200),
     );

@@ -159,6 +159,10 @@ export type IdColumns = Pick<
 export const isGuess = (row: IdColumns): boolean =>
   row.event_id !== undefined && row.event_id_guessed && !row.event_id_by_definition;
 
+/** An unknown type can be any text that a producer sent, so it counts as content. */
+export const hasUnknownType = ({ reason }: Pick<DeadLetterRow, "reason">): boolean =>
+  reason === "unknown_type";
+
 /** The columns that decide in which lists a dead letter is. */
 export type Listing = Pick<
   DeadLetterRow,

@@ -10,7 +10,7 @@ import type { InboxRow } from "../inbox/row.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import { countAll, keyOfKind, queryNewest, type Row, withoutUndefined } from "./entities.ts";
 import { kinds } from "./kinds.ts";
-import { computeTtl, putIfNew, toOpsItem } from "./store.ts";
+import { computeTtl, getOpsRow, putIfNew, toOpsItem } from "./store.ts";
 import type { OpsTable, Page, Paging } from "./table.ts";
 
 export const AuditEntity = new Entity({
@@ -25,10 +25,12 @@ export const AuditEntity = new Entity({
     reason: { type: "string" },
     event_id: { type: "string" },
     job_id: { type: "string" },
-    /** The id of what was erased. An event has only `event_id`. */
+    /** The id of what was erased, or of a job's only dead letter. An event has only `event_id`. */
     target: { type: "string" },
     /** The last warning that was marked as fixed. */
     up_to: { type: "string" },
+    /** When a pause of the sweeper ends by itself. */
+    until: { type: "string" },
     /** Columns of the event's row that the action has overwritten. Never a payload. */
     before: { type: CustomAttributeType<Partial<InboxRow>>("any") },
     ttl: { type: "number" },
@@ -54,6 +56,9 @@ export const putAuditEntry = (tables: TableNames<"Ops">, entry: AuditEntry): Tra
   Put: toPut(AuditEntity.put(withTtl(entry)), tables.Ops),
 });
 
+const toRequestRow = (actor: string, key: string) =>
+  kinds.request.row(sha256Hex(JSON.stringify([actor, key])));
+
 /**
  * A write that fails if this caller has used the key before.
  *
@@ -65,9 +70,14 @@ export function useIdempotencyKey(
   key: string,
   now: number,
 ): TransactWriteItem {
-  const row = kinds.request.row(sha256Hex(JSON.stringify([actor, key])));
-  return putIfNew(tables, toOpsItem(row, {}, now));
+  return putIfNew(tables, toOpsItem(toRequestRow(actor, key), {}, now));
 }
+
+export const isIdempotencyKeyUsed = async (
+  actor: string,
+  key: string,
+  table: OpsTable,
+): Promise<boolean> => (await getOpsRow(toRequestRow(actor, key), table)) !== undefined;
 
 /** Newest first. */
 export const listAuditEntries = (paging: Paging, table: OpsTable): Promise<Page<AuditEntry>> =>

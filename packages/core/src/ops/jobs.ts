@@ -39,6 +39,8 @@ export const JobEntity = new Entity({
     action: { type: "string", required: true },
     /** Only of a replay: the subscriber, and the request's types and times. */
     replay: { type: CustomAttributeType<{ readonly subscriber: string }>("any") },
+    /** The filter or the common cause of what was selected. Stored jobs can lack it. */
+    selection: { type: CustomAttributeType<{ readonly matched_at?: string | undefined }>("any") },
     /** The replay runs handled notifications again. */
     is_rerun: { type: "boolean" },
     /** The selection begins before this time, at which the retention ended. */

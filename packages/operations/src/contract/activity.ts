@@ -12,15 +12,30 @@ export const AuditEntry = z
     ),
     actor: PublicText,
     reason: PublicText,
-    event_id: PublicText.optional(),
+    event_id: PublicText.optional().describe(
+      "For a correction: the event that the corrected body has become, once it is recorded.",
+    ),
     target: PublicText.optional().describe(
-      "The id of what was erased. An event has only `event_id`. For lost work: its subscriber, type and warning.",
+      "The id of what was erased, or of a job's only dead letter. An event has only `event_id`. For lost work: its subscriber, type and warning.",
     ),
     up_to: Instant.optional().describe("The last warning that was marked as fixed."),
+    until: Instant.optional().describe("When a pause of the sweeper ends by itself."),
     job: Job.optional().describe("The current state of the action's job."),
   })
   .openapi("AuditEntry");
 export type AuditEntry = z.infer<typeof AuditEntry>;
+
+export const IdempotencyKey = z.string().min(8).max(200);
+
+export const RequestState = z
+  .object({
+    accepted: z
+      .boolean()
+      .describe(
+        "The action is in Activity. If not, the request may still be on its way, so retry it only with the same key.",
+      ),
+  })
+  .openapi("RequestState");
 
 export const ActivityPage = z
   .object({

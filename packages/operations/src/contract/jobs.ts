@@ -1,7 +1,7 @@
 // The API's schemas for jobs.
 import { z } from "@hono/zod-openapi";
 import { asObject } from "@todoke/core/base/object";
-import { resolutions } from "@todoke/core/dead-letters/row";
+import { deadLetterKinds, resolutions } from "@todoke/core/dead-letters/row";
 import {
   IdIsGuessed,
   IdPageQuery,
@@ -205,6 +205,25 @@ const LISTED_ACTIONS = [
   "undelivered.resend",
 ] as const;
 
+const JobSelection = z
+  .object({
+    matched_at: Instant.optional().describe(
+      "Only with a filter. The job takes what matched at this time, and leaves out later matches.",
+    ),
+    kind: z.enum(deadLetterKinds).optional(),
+    reason: PublicText.optional(),
+    state: EventFilter.shape.state,
+    event_type: PublicText.optional().describe("Never an unknown type."),
+    subscriber: PublicText.optional(),
+    from: Instant.optional(),
+    to: Instant.optional(),
+  })
+  .openapi("JobSelection", {
+    description:
+      "The job's filter, or what its dead letters have in common. A job of version 0.9 or earlier has none.",
+  });
+export type JobSelection = z.infer<typeof JobSelection>;
+
 export const Job = z
   .object({
     id: PublicText,
@@ -223,6 +242,7 @@ export const Job = z
       })
       .optional()
       .describe("Only of `subscriber.replay` and `subscriber.rerun`."),
+    selection: JobSelection.optional(),
     expired_before: ExpiredBefore,
     actor: PublicText,
     reason: PublicText,

@@ -8,6 +8,7 @@ import {
   type DeadLetterRow,
   type DeadLetterStatus,
   type HistoryEntry,
+  hasUnknownType,
   isGuess,
   withHistory,
 } from "@todoke/core/dead-letters/row";
@@ -70,9 +71,6 @@ const listTexts = ({ body, messageAttributes }: QueueMessage): (string | undefin
     stringValue ?? Buffer.from(binaryValue, "base64").toString(),
   ]),
 ];
-
-/** An unknown type can be any text that a producer sent, so it counts as content. */
-const hasUnknownType = ({ reason }: DeadLetterRow): boolean => reason === "unknown_type";
 
 function classifyRow({ erased_at, status, job }: DeadLetterRow): c.ContentHit["state"] {
   if (erased_at !== undefined) return "erased";

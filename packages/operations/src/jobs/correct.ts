@@ -96,8 +96,10 @@ export async function correctDeadLetter(
   const { row, current, message } = await loadWithNewBody(id, body, context);
   if (revision !== undefined && revision !== row.revision) throw new ApiProblem("conflict");
   const job_id = createSortableId(context);
-  const event_id = row.event_id_guessed ? undefined : row.event_id;
-  const entry = createAuditEntry("dead_letters.correct", by, context, { job_id, event_id });
+  const entry = createAuditEntry("dead_letters.correct", by, context, {
+    job_id,
+    target: row.message_id,
+  });
   const { at, actor, reason } = entry;
   const { stored, packed } = packMessage(message);
   const fields = listChangedFields(parseJson(current.body), parseJson(body), []);

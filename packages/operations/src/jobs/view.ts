@@ -36,6 +36,7 @@ function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
     kind: getJobKind(row),
     action,
     replay,
+    selection: row.selection,
     expired_before: row.expired_before,
     actor,
     reason,
