@@ -1,6 +1,11 @@
 import { isoTime } from "@todoke/core/base/time";
-import { stoppedPartition } from "@todoke/core/inbox/row";
-import { buildFailure, buildSentRow, putFailures, putRows } from "@todoke/testing/fill";
+import {
+  buildFailure,
+  buildSentRow,
+  buildStoppedRow,
+  putFailures,
+  putRows,
+} from "@todoke/testing/fill";
 import type { Page } from "playwright-core";
 import { beforeEach, expect, test } from "vitest";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
@@ -21,13 +26,8 @@ const selectionBar = (page: Page) => page.getByRole("group", { name: "Selection"
 const refresh = (page: Page) =>
   page.getByRole("button", { name: "Refresh" }).dispatchEvent("click");
 
-function stoppedRow(id: string) {
-  const { sent_at, sent_by, message_id, ttl, ...row } = buildSentRow(id);
-  const times = { due_at: sent_at, parked_at: sent_at };
-  return { ...row, ...times, status: "pending", pending_shard: stoppedPartition(row.shard) };
-}
 const putStopped = (ids: string[]) =>
-  putRows(system.clients.dynamodb, "ProcessedEvents", ids.map(stoppedRow));
+  putRows(system.clients.dynamodb, "ProcessedEvents", ids.map(buildStoppedRow));
 
 /** Submits the open dialog. @returns the job that it has started */
 async function submitJob(page: Page, submit: RegExp) {
@@ -207,7 +207,9 @@ test("Back restores the rows and their selection, and a link does not", async ()
 test("rows that new ones push off the loaded pages stay in place, and stay current", async () => {
   const { dynamodb } = system.clients;
   const earlier = isoTime(Date.now() - 3_600_000);
-  await putRows(dynamodb, "ProcessedEvents", [{ ...stoppedRow("first"), recorded_at: earlier }]);
+  await putRows(dynamodb, "ProcessedEvents", [
+    { ...buildStoppedRow("first"), recorded_at: earlier },
+  ]);
   const events = await open("/events");
   await says(currentRows(events), /^Stopped first /);
   await putRows(

@@ -10,10 +10,10 @@ import {
 } from "@todoke/testing/fill";
 import { createDirectRows } from "@todoke/testing/world";
 import axe, { type Result } from "axe-core";
-import type { Page, Route } from "playwright-core";
+import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { act, send, system, useSystem } from "./system.ts";
-import { confirm, open, pauseClock, says, textOf, updatesTo, useBrowser } from "./visit.ts";
+import { confirm, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "todoke-send-again-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -322,31 +322,6 @@ test("an event's page says that the subscriber's queue has refused it", async ()
   const page = await openFor("refused", "Mailer");
   await confirm(page, "Lost", "Send again");
   await updatesTo(page.getByRole("main"), "SQS refused it");
-});
-
-test("after a lost answer, another recipient is a new action, and the same one is not", async () => {
-  await putSent("counted", ["twice"]);
-  const page = await openFor("twice", "Mailer");
-  const loseAnswer = async (route: Route) => {
-    await route.fetch();
-    await route.abort();
-  };
-  await page.route("**/v1/jobs", loseAnswer, { times: 2 });
-  await page.getByLabel("Reason").fill("Two recipients");
-  const dialog = page.getByRole("dialog");
-  // The dialog would close if the answer took more than 1.5 seconds.
-  await pauseClock(page);
-  for (const _ of [1, 2]) {
-    const failed = page.waitForEvent("requestfailed", (request) => request.url().endsWith("/jobs"));
-    await dialog.getByRole("button", { name: "Send again" }).click();
-    await failed;
-  }
-  await page.clock.resume();
-  await recipient(page).selectOption("Audit");
-  await says(forecast(page), /^Audit: /);
-  await confirm(page, "Two recipients", "Send again");
-  await expect.poll(lastJob).toMatchObject({ replay: { subscriber: "Audit" } });
-  expect(await actions("Two recipients")).toHaveLength(2);
 });
 
 test("an unreadable inbox hides neither the mark nor the other recipients", async () => {

@@ -6,6 +6,7 @@ import { createSignal, createUniqueId, Match, onSettled, Repeat, Show, Switch } 
 import { Refused, reach, Unanswered } from "../api/client.ts";
 import { type Polled, refresh } from "../api/live.ts";
 import { me } from "../state/session.ts";
+import { describeError } from "../text/errors.ts";
 import { t } from "../text/text.ts";
 import { Button } from "./button.tsx";
 import { Icon } from "./icon.tsx";
@@ -79,12 +80,6 @@ function ApiText(props: { text: string }): JSX.Element {
 /** An inline error: the cause, the request id for the log, and a retry button. */
 export function ProblemNote(props: { error: unknown; onRetry?: () => void }): JSX.Element {
   const problem = () => (props.error instanceof Refused ? props.error.problem : undefined);
-  const cause = () => {
-    const { problems } = t();
-    if (props.error instanceof Unanswered) return problems[props.error.failure];
-    // A newer API may have codes that this page does not know.
-    return problems[problem()?.code ?? "other"] ?? problems.other;
-  };
   const detail = () => {
     if (!(props.error instanceof Refused || props.error instanceof Unanswered)) {
       return String(props.error);
@@ -101,7 +96,7 @@ export function ProblemNote(props: { error: unknown; onRetry?: () => void }): JS
     <div class="problem" role="alert">
       <Icon name="stop" />
       <p>
-        <strong>{cause()}</strong>
+        <strong>{describeError(props.error)}</strong>
         <Show when={problem()?.role}>
           {(role) => <> {t().problems.needs(t().common.roles[role()])}</>}
         </Show>{" "}

@@ -2,12 +2,11 @@ import { useBeforeLeave } from "@solidjs/router";
 import type { JSX } from "@solidjs/web";
 import type { Role } from "@todoke/operations/contract";
 import { createSignal, onSettled, Show } from "solid-js";
-import { Refused } from "../api/client.ts";
-import { boostPolling } from "../api/live.ts";
+import { ActionFailure } from "../components/action-failure.tsx";
 import { Button } from "../components/button.tsx";
 import type { IconName } from "../components/icon.tsx";
-import { ProblemNote } from "../components/loaded.tsx";
-import { showToast, type Toast } from "../state/toasts.ts";
+import { type Action, createActionSender, type IdempotencyHeader } from "../state/action.ts";
+import type { Toast } from "../state/toasts.ts";
 import { isConfirmed } from "../text/confirmation.ts";
 import { number, t } from "../text/text.ts";
 import { type AskToLeave, Dialog } from "./dialog.tsx";
@@ -16,15 +15,7 @@ import { TextArea, TextField } from "./fields.tsx";
 const REASON_MIN = 3;
 const REASON_MAX = 500;
 
-/** The header that makes a request safe to retry. */
-export interface IdempotencyHeader {
-  readonly header: { readonly "idempotency-key": string };
-}
-
-/**
- * Confirms a manual action and asks for its reason. The input is kept if the request fails. A retry
- * uses the same idempotency key, so the action is never applied twice.
- */
+/** Confirms a manual action and asks for its reason. It stays open, with its input, until that is done. */
 export function ActionDialog(props: {
   title: string;
   submit: string;
@@ -43,15 +34,15 @@ export function ActionDialog(props: {
    */
   edited?: boolean;
   /** @returns the toast to show afterwards */
-  act: (reason: string, idempotency: IdempotencyHeader) => Promise<Toast | undefined>;
-  onRefused?: (error: Refused) => void;
+  act: (reason: string, idempotency: IdempotencyHeader) => Promise<Toast>;
+  startsJob?: boolean;
+  onDone?: Action["onDone"];
+  onRefused?: Action["onRefused"];
   onClose: () => void;
   children?: JSX.Element;
 }): JSX.Element {
   const [reason, setReason] = createSignal("");
-  const [busy, setBusy] = createSignal(false);
-  const [error, setError] = createSignal<unknown>();
-  const idempotencyKey = crypto.randomUUID();
+  const sender = createActionSender();
   const charactersLeft = () => REASON_MAX - reason().length;
   const [typedPhrase, setTypedPhrase] = createSignal("");
   const phrasePrompt = () => t().deadLetters.confirm(props.phrase ?? "");
@@ -76,31 +67,30 @@ export function ActionDialog(props: {
   });
   const cancel = () => (props.edited ? askToLeave(props.onClose) : props.onClose());
 
-  async function submit(): Promise<void> {
-    setBusy(true);
-    setError(undefined);
-    try {
-      const toast = await props.act(reason().trim(), {
-        header: { "idempotency-key": idempotencyKey },
-      });
-      finish(toast);
-    } catch (failure) {
-      if (!(failure instanceof Refused)) return void setError(failure);
-      // An earlier attempt succeeded, and only its response was lost.
-      if (failure.problem.code === "repeated") {
-        return finish({ tone: "good", text: t().problems.repeated });
-      }
-
-      props.onRefused?.(failure);
-      setError(failure);
-    } finally {
-      setBusy(false);
-    }
-  }
-  function finish(toast: Toast | undefined): void {
-    if (toast) showToast(toast);
-    boostPolling();
-    props.onClose();
+  let fields!: HTMLFieldSetElement;
+  let buttons!: HTMLDivElement;
+  function submit(): void {
+    // The fields are about to be disabled, and would drop the focus. A half-filled one also says
+    // what it lacks when it loses the focus.
+    buttons.querySelector<HTMLElement>("button:last-of-type")?.focus();
+    if (sender.isUnknown()) return void sender.retry();
+    // Such a field counts as empty, so the action would ignore what the user has typed into it.
+    const halfFilled = [...fields.querySelectorAll("input")].find(
+      ({ validity }) => validity.badInput,
+    );
+    if (halfFilled) return void halfFilled.focus();
+    const { title, startsJob, act, onDone, onRefused, onClose } = props;
+    const text = reason().trim();
+    void sender.send({
+      title,
+      startsJob,
+      send: (idempotency) => act(text, idempotency),
+      onRefused,
+      onDone() {
+        onDone?.();
+        onClose();
+      },
+    });
   }
 
   return (
@@ -110,43 +100,51 @@ export function ActionDialog(props: {
         askToLeave = ask;
       }}
       typed={props.edited || reason().trim() !== ""}
-      locked={busy()}
+      locked={sender.isBusy()}
       onClose={props.onClose}
     >
-      {props.children}
-      {/* The first element with `autofocus` gets the focus: the phrase, or else the reason. */}
-      <Show when={props.phrase}>
-        <TextField
-          mono
+      {/* A retry repeats the request as it was sent, so the fields must keep showing that. */}
+      <fieldset ref={fields} class="stack" disabled={sender.isBusy() || sender.isUnknown()}>
+        {props.children}
+        {/* The first element with `autofocus` gets the focus: the phrase, or else the reason. */}
+        <Show when={props.phrase}>
+          <TextField
+            mono
+            autofocus
+            label={phrasePrompt()}
+            value={typedPhrase()}
+            onInput={setTypedPhrase}
+          />
+        </Show>
+        <TextArea
+          label={t().common.reason}
+          hint={
+            charactersLeft() < 100
+              ? t().common.left(number(charactersLeft()))
+              : t().common.reasonHint
+          }
+          most={REASON_MAX}
           autofocus
-          label={phrasePrompt()}
-          value={typedPhrase()}
-          onInput={setTypedPhrase}
+          placeholder={props.placeholder}
+          value={reason()}
+          onInput={setReason}
         />
-      </Show>
-      <TextArea
-        label={t().common.reason}
-        hint={
-          charactersLeft() < 100 ? t().common.left(number(charactersLeft())) : t().common.reasonHint
-        }
-        most={REASON_MAX}
-        autofocus
-        placeholder={props.placeholder}
-        value={reason()}
-        onInput={setReason}
-      />
-      <Show when={error()}>{(failure) => <ProblemNote error={failure()} />}</Show>
-      <div class="line dialog-actions">
-        <Button onPress={cancel}>{t().common.cancel}</Button>
+      </fieldset>
+      <ActionFailure of={sender} hasRetry={false} />
+      <div ref={buttons} class="line dialog-actions">
+        {/* A request that is on its way cannot be cancelled. */}
+        <Button refusal={sender.isBusy() ? t().common.busy : undefined} onPress={cancel}>
+          {sender.isUnknown() ? t().common.close : t().common.cancel}
+        </Button>
         <Button
-          icon={props.icon}
+          icon={sender.isUnknown() ? "refresh" : props.icon}
           look={props.look ?? "main"}
           needs={props.needs}
-          busy={busy()}
-          refusal={disabledReason()}
-          onPress={() => void submit()}
+          busy={sender.isBusy()}
+          refusal={sender.isUnknown() ? undefined : disabledReason()}
+          onPress={submit}
         >
-          {props.submit}
+          {sender.isUnknown() ? t().common.retry : props.submit}
         </Button>
       </div>
     </Dialog>

@@ -1,5 +1,6 @@
 import type { JSX } from "@solidjs/web";
 import { createEffect, createSignal, createUniqueId, For, onSettled, Show } from "solid-js";
+import { t } from "../text/text.ts";
 
 interface Labelled {
   readonly label: string;
@@ -58,8 +59,13 @@ export function TextField(
     readonly options?: readonly string[];
   },
 ): JSX.Element {
+  // With a date and no time, the field's value is empty, and the browser sends no `input` event.
+  const [isHalfFilled, setHalfFilled] = createSignal(false);
+  const checkFilled = ({ currentTarget }: { currentTarget: HTMLInputElement }) =>
+    setHalfFilled(props.type === "datetime-local" && currentTarget.validity.badInput);
+  const wrong = () => (isHalfFilled() ? t().common.halfFilled : props.wrong);
   return (
-    <Field label={props.label} hint={props.hint} wrong={props.wrong}>
+    <Field label={props.label} hint={props.hint} wrong={wrong()}>
       {(id, describedBy) => (
         <>
           <input
@@ -75,8 +81,12 @@ export function TextField(
             spellcheck="false"
             list={props.options ? `${id}-options` : undefined}
             aria-describedby={describedBy()}
-            aria-invalid={props.wrong ? "true" : undefined}
-            onInput={(event) => props.onInput?.(event.currentTarget.value)}
+            aria-invalid={wrong() ? "true" : undefined}
+            onBlur={checkFilled}
+            onInput={(event) => {
+              setHalfFilled(false);
+              props.onInput?.(event.currentTarget.value);
+            }}
             onChange={(event) => props.onChange?.(event.currentTarget.value)}
           />
           <Show when={props.options}>

@@ -7,6 +7,7 @@ import { Button } from "../components/button.tsx";
 import { Icon } from "../components/icon.tsx";
 import { Empty } from "../components/loaded.tsx";
 import { Dialog } from "../forms/dialog.tsx";
+import { DialogHost } from "../forms/dialog-host.tsx";
 import { createShortcuts } from "../state/keyboard.ts";
 import { me } from "../state/session.ts";
 import { t } from "../text/text.ts";
@@ -113,6 +114,7 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
         <main id="main" tabindex="-1">
           <Errored fallback={(error, reset) => <CrashedPage error={error()} reset={reset} />}>
             {props.children}
+            <DialogHost />
           </Errored>
         </main>
       </div>

@@ -7,6 +7,11 @@ import { overview } from "../state/session.ts";
 
 const [listedTotal, setListedTotal] = createSignal<number>();
 
+const [shownSummary, setShownSummary] = createSignal<EventSummary>();
+
+/** The summary that the open page has polled. */
+export { shownSummary };
+
 /** For a list of inbox rows. When its total changes, the summary is read again. */
 export function recountInbox(total: () => number | undefined): void {
   createEffect(total, (count) => {
@@ -46,5 +51,7 @@ export function pollSummary(everySeconds: number): () => EventSummary | undefine
       }),
     { defer: true },
   );
-  return () => (summary.error ? undefined : summary.data);
+  const current = () => (summary.error ? undefined : summary.data);
+  createEffect(current, (data) => void setShownSummary(data));
+  return current;
 }

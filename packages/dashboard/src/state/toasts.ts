@@ -5,6 +5,9 @@ export interface Toast {
   readonly text: string;
 }
 
+export const addWarning = (toast: Toast, warning: string | false | undefined): Toast =>
+  warning ? { tone: "warn", text: `${toast.text} ${warning}` } : toast;
+
 const SHOWN_MILLISECONDS = 8_000;
 
 const [toasts, setToasts] = createSignal<readonly Toast[]>([]);
@@ -16,7 +19,10 @@ export const dismissToast = (toast: Toast): void =>
 
 /** Shows the result of an action. It disappears after a few seconds, unless it is an error. */
 export function showToast(toast: Toast): void {
-  // More than two would hide too much of the page.
-  setToasts((previous) => [...previous.slice(-1), toast]);
+  // More than two would hide too much of the page. An error stays until the user has closed it.
+  setToasts((previous) => [
+    ...previous.filter((other) => other.tone === "bad" || other === previous.at(-1)),
+    toast,
+  ]);
   if (toast.tone !== "bad") setTimeout(() => dismissToast(toast), SHOWN_MILLISECONDS);
 }

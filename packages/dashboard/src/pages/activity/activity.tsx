@@ -11,6 +11,7 @@ import { EventLink, Id, Moment } from "../../components/values.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
 import { moment, number, t } from "../../text/text.ts";
+import { formatJobTitle, formatSelection } from "./job-names.ts";
 import { JobLink, JobProgress } from "./jobs.tsx";
 
 /** The log of manual actions, with the progress of their jobs. */
@@ -35,14 +36,29 @@ export function ActivityPage(): JSX.Element {
         actions={
           <ExportButton
             name="activity"
-            columns={["at", "action", "actor", "reason", "event_id", "job_id", "target", "up_to"]}
+            columns={[
+              "at",
+              "action",
+              "actor",
+              "reason",
+              "event_id",
+              "job_id",
+              "target",
+              "up_to",
+              "until",
+              "selection",
+            ]}
             load={async (cursor, signal) => {
               const page = await sendRequest(
                 api.activity.$get({ query: { cursor, limit: "200" } }, withAbortSignal(signal)),
               );
               return {
                 ...page,
-                items: page.items.map((entry) => ({ ...entry, job_id: entry.job?.id })),
+                items: page.items.map((entry) => ({
+                  ...entry,
+                  job_id: entry.job?.id,
+                  selection: entry.job && formatSelection(entry.job),
+                })),
               };
             }}
           />
@@ -73,6 +89,12 @@ export function ActivityPage(): JSX.Element {
   );
 }
 
+/** A correction links the event that it has recorded, and until then its dead letter. */
+const linksDeadLetter = ({ action, event_id }: AuditEntry): boolean =>
+  action === "dead_letters.correct"
+    ? event_id === undefined
+    : /^(dead_letters|undelivered)\./.test(action);
+
 function Entry(props: { entry: AuditEntry }): JSX.Element {
   return (
     <li class="row entry">
@@ -84,9 +106,9 @@ function Entry(props: { entry: AuditEntry }): JSX.Element {
       </div>
       <div>
         <p>
-          <strong>{t().activity.actionOf(props.entry.action)}</strong>{" "}
+          <strong>{formatJobTitle(props.entry.action, props.entry.job)}</strong>{" "}
           <Show
-            when={/^(dead_letters|undelivered)\./.test(props.entry.action) && props.entry.target}
+            when={linksDeadLetter(props.entry) && props.entry.target}
             fallback={props.entry.event_id && <EventLink whole id={props.entry.event_id} />}
           >
             {(id) => (
@@ -95,6 +117,7 @@ function Entry(props: { entry: AuditEntry }): JSX.Element {
               </a>
             )}
           </Show>
+          <Show when={props.entry.until}>{(at) => t().activity.until(moment(at()))}</Show>
           <Show when={props.entry.up_to}>
             {(at) => (
               <>

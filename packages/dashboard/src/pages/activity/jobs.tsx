@@ -2,57 +2,48 @@ import { useParams } from "@solidjs/router";
 import type { JSX } from "@solidjs/web";
 import type { Job, JobBody, JobResult, JobResultPage } from "@todoke/operations/contract";
 import { createEffect, createMemo, createSignal, For, onSettled, Show } from "solid-js";
-import { api, Refused, sendRequest, withAbortSignal } from "../../api/client.ts";
-import { boostPolling, computePollSeconds, createPolled } from "../../api/live.ts";
+import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
+import { computePollSeconds, createPolled, refresh } from "../../api/live.ts";
+import { ActionFailure } from "../../components/action-failure.tsx";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
-import { Empty, Loaded, ProblemNote } from "../../components/loaded.tsx";
+import { Empty, Loaded } from "../../components/loaded.tsx";
 import { Panel } from "../../components/panel.tsx";
 import { Pill } from "../../components/pill.tsx";
 import { More, Table } from "../../components/table.tsx";
 import { EventLink, Id, Moment } from "../../components/values.tsx";
-import type { IdempotencyHeader } from "../../forms/action-dialog.tsx";
 import { Select } from "../../forms/fields.tsx";
 import { BackLink } from "../../layout/back-link.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { deadLetterPath, describeReason } from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
-import { formatPeriod } from "../../rows/list-bar.tsx";
-import { showToast } from "../../state/toasts.ts";
+import { announceJob, createActionSender, type IdempotencyHeader } from "../../state/action.ts";
+import { addWarning, type Toast } from "../../state/toasts.ts";
 import { duration, moment, number, t } from "../../text/text.ts";
+import { formatJobTitle, formatSelection } from "./job-names.ts";
 
 // Starts jobs, shows their progress and results, and stops them.
-
-const ACCEPT_WAIT_MILLISECONDS = 1_500;
-
-/**
- * Waits only until a job is accepted. The API works on an accepted job for up to 20 seconds before
- * it responds, but it refuses a job at once. So a short wait without a refusal counts as accepted.
- */
-export async function waitUntilJobAccepted(response: Promise<unknown>): Promise<undefined> {
-  await Promise.race([
-    response,
-    new Promise((resolve) => setTimeout(resolve, ACCEPT_WAIT_MILLISECONDS)),
-  ]);
-  response.then(boostPolling, (error: unknown) => {
-    // A lost response does not stop the job.
-    if (error instanceof Refused)
-      showToast({ tone: "bad", text: t().problems[error.problem.code] });
-  });
-}
 
 export const formatExpiredBefore = (before: string): string =>
   t().sendAgain.expiredBefore(moment(before));
 
-export const startJob = (json: JobBody, idempotency: IdempotencyHeader): Promise<undefined> =>
-  waitUntilJobAccepted(
-    sendRequest(api.jobs.$post({ json, ...idempotency })).then(({ expired_before }) => {
-      // Without a chosen time, the note on the job is enough.
-      const hasTime = "events" in json && "from" in json.events && json.events.from;
-      if (expired_before && hasTime)
-        showToast({ tone: "warn", text: formatExpiredBefore(expired_before) });
-    }),
-  );
+export async function startJob(json: JobBody, idempotency: IdempotencyHeader): Promise<Toast> {
+  const job = await sendRequest(api.jobs.$post({ json, ...idempotency }));
+  // Without a chosen time, the note on the job is enough.
+  const hasTime = "events" in json && "from" in json.events && json.events.from;
+  const warning = job.expired_before && hasTime && formatExpiredBefore(job.expired_before);
+  return addWarning(toJobToast(job), warning);
+}
+
+/** Says how far a job has come when the API answers. */
+export function toJobToast(job: Job): Toast {
+  if (isOpen(job)) return announceJob();
+  const outcomes = formatOutcomes(job) || t().jobs.nothingFound;
+  return {
+    tone: job.state === "done" && job.outcomes.length > 0 && !isPartial(job) ? "good" : "warn",
+    text: t().jobs.ended(formatState(job), outcomes),
+  };
+}
 
 const isOpen = ({ state }: Job): boolean => state === "running" || state === "watching";
 
@@ -129,43 +120,50 @@ const tones = {
   failed: "bad",
 } as const;
 
+const countSuccesses = (job: Job): number =>
+  sumCounts(job.outcomes.filter((outcome) => isSuccess(outcome, job)));
+
+const isPartial = (job: Job): boolean =>
+  job.state === "done" && countSuccesses(job) < sumCounts(job.outcomes);
+
+const formatState = (job: Job): string =>
+  isPartial(job)
+    ? t().jobs.succeeded(number(countSuccesses(job)), number(sumCounts(job.outcomes)))
+    : t().jobs.states[job.state];
+
 /** A job's state, its outcomes so far, and the button that stops it. */
 export function JobProgress(props: { job: Job }): JSX.Element {
-  const [error, setError] = createSignal<unknown>();
+  const sender = createActionSender();
   const processed = () => sumCounts(props.job.outcomes);
-  const succeeded = () =>
-    sumCounts(props.job.outcomes.filter((outcome) => isSuccess(outcome, props.job)));
-  const isPartial = () => props.job.state === "done" && succeeded() < processed();
-  const state = () =>
-    isPartial()
-      ? t().jobs.succeeded(number(succeeded()), number(processed()))
-      : t().jobs.states[props.job.state];
+  const state = () => formatState(props.job);
   const total = () => (props.job.total === undefined ? undefined : number(props.job.total));
-  async function stop(): Promise<void> {
-    try {
-      const param = { job_id: encodeURIComponent(props.job.id) };
-      const json = { reason: t().jobs.stopReason };
-      await sendRequest(api.jobs[":job_id"].stop.$post({ param, json, header: {} }));
-    } catch (failure) {
-      setError(failure);
-    }
-    boostPolling();
+  function stop(): void {
+    const param = { job_id: encodeURIComponent(props.job.id) };
+    const json = { reason: t().jobs.stopReason };
+    void sender.send({
+      title: t().jobs.stopTitle,
+      async send(idempotency) {
+        await sendRequest(api.jobs[":job_id"].stop.$post({ param, json, ...idempotency }));
+        return { tone: "good", text: t().jobs.stopped };
+      },
+      onRefused: refresh,
+    });
   }
   return (
     <div class="line job">
       <p>
-        <Pill tone={isPartial() ? "warn" : tones[props.job.state]}>{state()}</Pill>{" "}
+        <Pill tone={isPartial(props.job) ? "warn" : tones[props.job.state]}>{state()}</Pill>{" "}
         {t().jobs[props.job.action === "dead_letters.redrive" ? "redriven" : "processed"](
           number(processed()),
           total(),
         )}
         <Show when={processed() > 0}> {formatOutcomes(props.job)}</Show>
-        <Show when={props.job.replay}>
-          {(replay) => (
-            <span class="quiet small replay-selection">
-              {" "}
-              {formatReplaySelection(replay(), props.job)}
-            </span>
+        <Show when={formatSelection(props.job)}>
+          {(text) => <span class="quiet small job-selection"> {text()}</span>}
+        </Show>
+        <Show when={props.job.selection?.matched_at}>
+          {(at) => (
+            <span class="quiet small job-selection"> {t().jobs.matchedAt(moment(at()))}</span>
           )}
         </Show>
       </p>
@@ -176,26 +174,14 @@ export function JobProgress(props: { job: Job }): JSX.Element {
         <Show when={props.job.total} fallback={<progress aria-label={state()} />}>
           {(max) => <progress aria-label={state()} max={max()} value={processed()} />}
         </Show>
-        <Button small needs="operator" onPress={() => void stop()}>
+        <Button small needs="operator" busy={sender.isBusy()} onPress={stop}>
           {t().jobs.stop}
         </Button>
       </Show>
       <Show when={props.job.error}>{(text) => <p class="error">{text()}</p>}</Show>
-      <Show when={error()}>{(failure) => <ProblemNote error={failure()} />}</Show>
+      <ActionFailure of={sender} />
     </div>
   );
-}
-
-/** "To Mail · order.placed · May 19, 00:00 – May 19, 23:59" */
-function formatReplaySelection(
-  { subscriber, event_types, from, to }: NonNullable<Job["replay"]>,
-  { kind }: Job,
-): string {
-  const times = formatPeriod({ from, to });
-  const action = kind === "subscriber.rerun" && t().runAgain.title;
-  return [action, t().sendAgain.to(subscriber), event_types?.join(t().jobs.list), times]
-    .filter(Boolean)
-    .join(" · ");
 }
 
 export function JobLink(props: { id: string; children?: JSX.Element }): JSX.Element {
@@ -355,7 +341,7 @@ function JobResults(props: { id: string }): JSX.Element {
   return (
     <>
       <PageHead
-        title={polled.data ? t().activity.actions[polled.data.job.kind] : t().jobs.title}
+        title={polled.data ? formatJobTitle(polled.data.job.kind, polled.data.job) : t().jobs.title}
         above={<BackLink href="/activity">{t().frame.places.activity}</BackLink>}
       />
       <Loaded of={polled}>

@@ -7,7 +7,7 @@ import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";
 import { ProblemNote } from "../../components/loaded.tsx";
 import { Id } from "../../components/values.tsx";
-import { ActionDialog, type IdempotencyHeader } from "../../forms/action-dialog.tsx";
+import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Select } from "../../forms/fields.tsx";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, rerunCauseTexts, startJob } from "./jobs.tsx";
@@ -73,15 +73,6 @@ export function RunAgainDialog(
     return count() === 0 ? noEventsReason() : undefined;
   }
 
-  async function startRerun(reason: string, idempotency: IdempotencyHeader): Promise<undefined> {
-    const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
-    // The key depends on the subscriber. If a response is lost and the admin then chooses another
-    // subscriber, the API must not take the new job for a repetition.
-    const key = idempotency.header["idempotency-key"] + names().indexOf(subscriber());
-    await startJob(job, { header: { "idempotency-key": key } });
-    props.onSent?.();
-  }
-
   return (
     <ActionDialog
       title={words().title}
@@ -91,7 +82,11 @@ export function RunAgainDialog(
       refusal={refusal()}
       phrase={runsMany() ? `repeat ${count()}` : undefined}
       onClose={props.onClose}
-      act={startRerun}
+      onDone={props.onSent}
+      startsJob
+      act={(reason, idempotency) =>
+        startJob({ ...preview.asShown(request()), reason, rate_per_second: rate() }, idempotency)
+      }
     >
       {/* With the focus on the reason, a phone would scroll past the warning. */}
       <div autofocus tabindex="-1" class="stack send-again">

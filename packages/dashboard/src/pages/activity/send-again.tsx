@@ -1,12 +1,13 @@
 import type { JSX } from "@solidjs/web";
 import type { JobBody, JobPreview, JobPreviewBody } from "@todoke/operations/contract";
 import { createMemo, createSignal, Show, untrack } from "solid-js";
-import { api, sendRequest } from "../../api/client.ts";
+import { api, Refused, sendRequest } from "../../api/client.ts";
 import { Button } from "../../components/button.tsx";
 import { Id } from "../../components/values.tsx";
-import { ActionDialog, type IdempotencyHeader } from "../../forms/action-dialog.tsx";
+import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Checkbox, Select } from "../../forms/fields.tsx";
-import type { Toast } from "../../state/toasts.ts";
+import type { IdempotencyHeader } from "../../state/action.ts";
+import { addWarning, type Toast } from "../../state/toasts.ts";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, startJob } from "./jobs.tsx";
 import {
@@ -164,27 +165,23 @@ function SendForm(
     return event && asksConsent() && !force() ? words().consentFirst : undefined;
   }
 
-  async function send(reason: string, idempotency: IdempotencyHeader): Promise<Toast | undefined> {
+  const startsJob = () => !(event && isToAll());
+  async function send(reason: string, idempotency: IdempotencyHeader): Promise<Toast> {
+    // A preview that arrives later must not change the recipient any more.
+    setChosenRecipient(recipient());
     // Without this warning, "Sent" would read as if a handler had run, and a mail had gone out.
     const warning = isCounted() && findNoHandlerWarning();
-    if (event && isToAll()) {
-      const param = { event_id: encodeURIComponent(event.event_id) };
-      const json = { reason, force: force() };
-      const route = api.events[":event_id"].republish;
-      const { outcome, error } = await sendRequest(route.$post({ param, json, ...idempotency }));
-      props.onSent?.();
-      if (outcome !== "sent") return { tone: "warn", text: words().stillPending(error ?? "") };
-      return warning
-        ? { tone: "warn", text: `${words().done} ${warning}` }
-        : { tone: "good", text: words().done };
+    if (event === undefined || startsJob()) {
+      const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
+      return addWarning(await startJob(job, idempotency), warning);
     }
-    const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
-    // The key depends on the recipient. If a response is lost and the operator then chooses another
-    // recipient, the API must not take the new job for a repetition.
-    const key = idempotency.header["idempotency-key"] + recipientOptions().indexOf(recipient());
-    await startJob(job, { header: { "idempotency-key": key } });
-    props.onSent?.();
-    return warning ? { tone: "warn", text: warning } : undefined;
+    const param = { event_id: encodeURIComponent(event.event_id) };
+    const json = { reason, force: force() };
+    const route = api.events[":event_id"].republish;
+    const { outcome, error } = await sendRequest(route.$post({ param, json, ...idempotency }));
+    return outcome === "sent"
+      ? addWarning({ tone: "good", text: words().done }, warning)
+      : { tone: "warn", text: words().stillPending(error ?? "") };
   }
 
   return (
@@ -195,7 +192,12 @@ function SendForm(
       needs="operator"
       refusal={refusal()}
       phrase={phrase()}
-      onRefused={({ problem }) => problem.code === "already_sent" && setEventUnsent(false)}
+      onRefused={(error) => {
+        if (error instanceof Refused && error.problem.code === "already_sent")
+          setEventUnsent(false);
+      }}
+      onDone={props.onSent}
+      startsJob={startsJob()}
       onClose={props.onClose}
       act={send}
     >

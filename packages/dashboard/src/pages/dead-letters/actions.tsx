@@ -7,6 +7,7 @@ import { createSignal, Show, untrack } from "solid-js";
 import { Button, type ButtonProps } from "../../components/button.tsx";
 import { Id } from "../../components/values.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
+import { showDialog } from "../../forms/dialog-host.tsx";
 import { Checkbox } from "../../forms/fields.tsx";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, startJob } from "../activity/jobs.tsx";
@@ -56,25 +57,26 @@ function formatAction(
 }
 
 function JobButton(props: Props & { action: Request["action"] }): JSX.Element {
-  const [isOpen, setOpen] = createSignal(false);
   const label = () =>
     props.action === "undelivered.resend"
       ? t().sendAgain.open
       : `${formatAction(props.action, props)} …`;
+  function open(): void {
+    // Read once, so that the number does not change while the operator reads it.
+    const { action, kind, filter, count, countedAt, causes = [], name, onStarted } = props;
+    const seen = { action, kind, filter, count, countedAt, causes, name, onStarted };
+    const hidesCount = props.hidesCount === true;
+    showDialog((close) => <JobDialog {...seen} hidesCount={hidesCount} onClose={close} />);
+  }
   return (
-    <>
-      <Button
-        needs={getRequiredRole(props.action)}
-        look={props.look}
-        icon={isSendAction(props.action) ? "send" : undefined}
-        onPress={() => setOpen(true)}
-      >
-        {label()}
-      </Button>
-      <Show when={isOpen()}>
-        <JobDialog {...props} onClose={() => setOpen(false)} />
-      </Show>
-    </>
+    <Button
+      needs={getRequiredRole(props.action)}
+      look={props.look}
+      icon={isSendAction(props.action) ? "send" : undefined}
+      onPress={open}
+    >
+      {label()}
+    </Button>
   );
 }
 
@@ -84,12 +86,17 @@ const isSendAction = (action: Request["action"]) =>
   action === "dead_letters.redrive" || action === "undelivered.resend";
 
 function JobDialog(props: Props & { action: Request["action"]; onClose: () => void }): JSX.Element {
-  // Not reactive, so that the number does not change while the operator reads it.
-  const { action, letters, count, countedAt, causes, name } = untrack(() => {
-    const { action, filter: letters, count, countedAt, causes = [], name } = props;
-    return { action, letters, count, countedAt, causes, name };
-  });
-  const { onStarted, onClose } = props;
+  // Constant while the dialog is open.
+  const {
+    action,
+    filter: letters,
+    count,
+    countedAt,
+    causes = [],
+    name,
+    onStarted,
+    onClose,
+  } = props;
   if (action === "undelivered.resend") {
     const total = { count, read_at: countedAt };
     return (
@@ -117,15 +124,15 @@ function JobDialog(props: Props & { action: Request["action"]; onClose: () => vo
       needs={getRequiredRole(action)}
       phrase={isDiscard ? phrase : undefined}
       onClose={onClose}
-      act={async (reason, idempotency) => {
+      onDone={onStarted}
+      startsJob
+      act={(reason, idempotency) => {
         const confirmed = countedAt === undefined ? undefined : { at: countedAt, count };
         const request = { letters, confirmed, reason, rate_per_second: rate() };
-        await startJob(
+        return startJob(
           isDiscard ? { ...request, action, force: force() } : { ...request, action },
           idempotency,
         );
-        onStarted?.();
-        return undefined;
       }}
     >
       {name && <Id whole text={name} />}

@@ -4,13 +4,16 @@ import type { JSX } from "@solidjs/web";
 import { diffArrays } from "diff/lib/diff/array.js";
 import { createMemo, For, Show } from "solid-js";
 import { toReadableBody } from "../../text/message-body.ts";
-import { t } from "../../text/text.ts";
 
 /** Comparing two long texts that have little in common would block the page. */
 const MAX_CHANGED_LINES = 1_000;
 
 /** The lines in which a corrected body differs from the original, with long unchanged stretches left out. */
-export function BodyDiff(props: { original: string; corrected: string }): JSX.Element {
+export function BodyDiff(props: {
+  caption: string;
+  original: string;
+  corrected: string;
+}): JSX.Element {
   const lines = createMemo(() => {
     const toLines = (body: string) => toReadableBody(body).split("\n");
     const options = { maxEditLength: MAX_CHANGED_LINES };
@@ -25,7 +28,7 @@ export function BodyDiff(props: { original: string; corrected: string }): JSX.El
   return (
     <Show when={lines().some((line) => /^[+-]/.test(line))}>
       <figure class="code diff">
-        <figcaption>{t().deadLetters.changes}</figcaption>
+        <figcaption>{props.caption}</figcaption>
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls, also by keyboard */}
         <pre tabindex="0">
           <For each={lines()}>

@@ -10,8 +10,9 @@ import { Checkbox, TextArea } from "../../forms/fields.tsx";
 import { describeReason } from "../../rows/dead-letter-table.tsx";
 import { splitSnsEnvelope, toEditableBody } from "../../text/message-body.ts";
 import { t } from "../../text/text.ts";
-import { waitUntilJobAccepted } from "../activity/jobs.tsx";
+import { toJobToast } from "../activity/jobs.tsx";
 import { OrderWarning } from "../activity/preview-view.tsx";
+import { BodyDiff } from "./body-diff.tsx";
 
 const routes = api["dead-letters"][":message_id"];
 
@@ -35,7 +36,12 @@ function findWarning({ events }: CheckedBody): string | undefined {
  * Lets an operator edit the body of a dead letter, and send it. The body can be sent only after the
  * consumer has been asked to check exactly this text.
  */
-export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void }): JSX.Element {
+export function CorrectDialog(props: {
+  of: DeadLetterDetail;
+  /** Reads the dead letter again, so that `of` is current. */
+  reload: () => Promise<void>;
+  onClose: () => void;
+}): JSX.Element {
   const words = () => t().deadLetters;
   // Read once: the correction is for the revision that the operator has opened.
   const { message_id, revision, body: stored = "" } = untrack(() => ({ ...props.of }));
@@ -66,7 +72,15 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
     setChecked({ ...json, ...(await response.catch((error: unknown) => ({ error }))) });
     setBusy(false);
   }
+  // After a conflict, the dialog shows what has changed. The edit then applies to that revision.
+  const [changed, setChanged] = createSignal<DeadLetterDetail>();
+  async function showChange(): Promise<void> {
+    await props.reload();
+    if (props.of.revision !== revision) setChanged({ ...props.of });
+  }
+  const isClosed = () => (changed()?.status ?? "open") !== "open";
   const refusal = () => {
+    if (isClosed()) return words().closedMeanwhile;
     const checkedBody = currentCheck();
     if (checkedBody === undefined) return words().checkFirst;
     return checkedBody.isAccepted ? undefined : findWarning(checkedBody);
@@ -80,11 +94,11 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
       edited={body() !== stored}
       refusal={refusal()}
       onClose={props.onClose}
-      act={(reason, idempotency) => {
-        const json = { body: body(), reason, revision };
-        return waitUntilJobAccepted(
-          sendRequest(routes.correct.$post({ param, json, ...idempotency })),
-        );
+      onRefused={() => void showChange()}
+      startsJob
+      act={async (reason, idempotency) => {
+        const json = { body: body(), reason, revision: changed()?.revision ?? revision };
+        return toJobToast(await sendRequest(routes.correct.$post({ param, json, ...idempotency })));
       }}
     >
       <OrderWarning />
@@ -135,6 +149,18 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
           )}
         </Show>
       </div>
+      <Show keyed when={changed()}>
+        {(current) => (
+          <div class="stack caution" role="status">
+            <p>{isClosed() ? words().closedMeanwhile : words().changedMeanwhile}</p>
+            <Show when={!isClosed() && current.body}>
+              {(other) => (
+                <BodyDiff caption={words().changesByOthers} original={stored} corrected={other()} />
+              )}
+            </Show>
+          </div>
+        )}
+      </Show>
     </ActionDialog>
   );
 }

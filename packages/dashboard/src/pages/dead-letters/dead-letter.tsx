@@ -100,6 +100,7 @@ function Details(props: { id: string }): JSX.Element {
             <Show when={deadLetter().event_id_guessed}>
               <p class="quiet">{words().guessedBody}</p>
             </Show>
+            <RedriveResult of={deadLetter()} />
             <Failure of={deadLetter()} />
             <Panel title={words().message}>
               <Show
@@ -142,7 +143,11 @@ function Details(props: { id: string }): JSX.Element {
               </Facts>
             </details>
             <Show when={correcting()}>
-              <CorrectDialog of={deadLetter()} onClose={() => setCorrecting(false)} />
+              <CorrectDialog
+                of={deadLetter()}
+                reload={polled.ask}
+                onClose={() => setCorrecting(false)}
+              />
             </Show>
           </div>
         )}
@@ -155,6 +160,32 @@ function explainMissingBody({ erased_at, error_case }: DeadLetterDetail): string
   if (lacksNotification({ error_case })) return t().event.expiredBody;
   if (erased_at) return t().erase.erasedAt(moment(erased_at));
   return hasRole("operator") ? t().deadLetters.bodyExpired : t().deadLetters.bodyHidden;
+}
+
+/** What became of the latest redrive. One that fails again changes nothing else at the page's top. */
+function RedriveResult(props: { of: DeadLetterDetail }): JSX.Element {
+  const words = () => t().deadLetters;
+  const redrive = () => {
+    const entry = props.of.history.findLast(({ actor }) => actor !== undefined);
+    return entry?.action === "redriven" || entry?.action === "corrected" ? entry : undefined;
+  };
+  function describeResult(): string {
+    const last = props.of.history.at(-1);
+    if (props.of.queued || last === undefined || last.actor) return words().redrive.waiting;
+    return last.action === "failed"
+      ? words().redrive.failed(describeReason(last.reason ?? ""))
+      : words().redrive.ended(words().steps[last.action]);
+  }
+  return (
+    <Show when={redrive()}>
+      {(entry) => (
+        <p class={{ caution: props.of.status === "open" }} role="status">
+          {words().redrive.by(entry().actor ?? "", moment(entry().at))}{" "}
+          <strong>{describeResult()}</strong>
+        </p>
+      )}
+    </Show>
+  );
 }
 
 function Failure(props: { of: DeadLetterDetail }): JSX.Element {
@@ -291,7 +322,13 @@ function History(props: { of: DeadLetterDetail }): JSX.Element {
                 <Show when={correctedBodyAt(index())}>
                   {(corrected) => (
                     <WithOriginal id={props.of.message_id}>
-                      {(original) => <BodyDiff original={original} corrected={corrected()} />}
+                      {(original) => (
+                        <BodyDiff
+                          caption={t().deadLetters.changes}
+                          original={original}
+                          corrected={corrected()}
+                        />
+                      )}
                     </WithOriginal>
                   )}
                 </Show>

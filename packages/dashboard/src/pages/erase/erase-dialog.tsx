@@ -1,5 +1,5 @@
 import type { JSX } from "@solidjs/web";
-import type { ContentHit } from "@todoke/operations/contract";
+import type { ContentHit, EraseOutcome } from "@todoke/operations/contract";
 import { createSignal, Show } from "solid-js";
 import { api, sendRequest } from "../../api/client.ts";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
@@ -10,6 +10,21 @@ import { number, t } from "../../text/text.ts";
 
 /** The API's limit. */
 const ITEMS_PER_REQUEST = 25;
+
+function formatOutcomes(outcomes: readonly EraseOutcome[]): string {
+  const { done, already, gone, changed } = t().erase;
+  const count = (...kinds: EraseOutcome[]) =>
+    outcomes.filter((outcome) => kinds.includes(outcome)).length;
+  const others = [
+    [already, count("already_erased")],
+    [gone, count("not_found")],
+    [changed, count("unfinished", "queued", "conflict")],
+  ] as const;
+  return [
+    done(number(count("erased"))),
+    ...others.flatMap(([format, figure]) => (figure > 0 ? format(number(figure)) : [])),
+  ].join(" ");
+}
 
 /**
  * Confirms and erases the chosen hits of a search for personal data, exactly as they were found.
@@ -42,21 +57,23 @@ export function EraseDialog(props: {
     if (mayHaveErased) onErased();
   }
 
+  // A retry goes on with the first request that has no answer.
+  const [outcomes, setOutcomes] = createSignal<readonly EraseOutcome[]>([]);
   async function erase(reason: string): Promise<Toast> {
-    let notErasedCount = 0;
-    for (let start = 0; start < items.length; start += ITEMS_PER_REQUEST) {
-      const json = { items: items.slice(start, start + ITEMS_PER_REQUEST), value, reason };
+    let answered = outcomes();
+    while (answered.length < items.length) {
+      const next = items.slice(answered.length, answered.length + ITEMS_PER_REQUEST);
+      const json = { items: next, value, reason };
       const response = await sendRequest(api.erase.$post({ json, header: {} })).finally(
         noteErasure,
       );
-      notErasedCount += response.items.filter(({ outcome }) =>
-        ["unfinished", "queued", "conflict"].includes(outcome),
-      ).length;
+      answered = [...answered, ...response.items.map(({ outcome }) => outcome)];
+      setOutcomes(answered);
     }
-    const doneText = words().done(number(items.length - notErasedCount));
-    return notErasedCount === 0
-      ? { tone: "good", text: doneText }
-      : { tone: "warn", text: `${doneText} ${words().changed(number(notErasedCount))}` };
+    const isComplete = answered.every(
+      (outcome) => outcome === "erased" || outcome === "already_erased",
+    );
+    return { tone: isComplete ? "good" : "warn", text: formatOutcomes(answered) };
   }
 
   return (
@@ -76,6 +93,11 @@ export function EraseDialog(props: {
         <Checkbox checked={consents()} onChange={setConsents} hint={words().consentHint}>
           {words().consent(number(unfinishedCount))}
         </Checkbox>
+      </Show>
+      <Show when={outcomes().length > 0}>
+        <p role="status">
+          {formatOutcomes(outcomes())} {words().notYet(number(items.length - outcomes().length))}
+        </p>
       </Show>
     </ActionDialog>
   );

@@ -9,12 +9,13 @@ import {
   formatLostWorkTitle,
 } from "@todoke/i18n/format/cards/lost-work";
 import type { Cause } from "@todoke/operations/contract";
-import { createSignal, For, Match, Show, Switch } from "solid-js";
+import { createSignal, For, Show } from "solid-js";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { Empty, Loaded } from "../../components/loaded.tsx";
 import { Panel } from "../../components/panel.tsx";
 import { EventLink } from "../../components/values.tsx";
+import { showDialog } from "../../forms/dialog-host.tsx";
 import { Checkbox, Tick } from "../../forms/fields.tsx";
 import { followOverview, overview } from "../../state/session.ts";
 import { format, number, t } from "../../text/text.ts";
@@ -59,88 +60,86 @@ function IdList(props: { cause: Cause }): JSX.Element {
   const repair = () => chooseRepair(props.cause);
   const [ticked, setTicked] = createSignal(new Set<string>());
   const chosen = () => ids().filter((id) => ticked().has(id));
-  const [dialog, setDialog] = createSignal<ReturnType<typeof chooseRepair>>();
-  const selection = () => ({
-    events: { event_ids: chosen() },
-    total: { count: chosen().length },
-    onSent: () => setTicked(new Set<string>()),
-    onClose: () => setDialog(undefined),
-  });
+  function open(action: ReturnType<typeof chooseRepair>): void {
+    const { subscriber } = props.cause;
+    const selection = {
+      events: { event_ids: chosen() },
+      total: { count: chosen().length },
+      onSent: () => setTicked(new Set<string>()),
+    };
+    showDialog((close) =>
+      action === "runAgain" ? (
+        <RunAgainDialog {...selection} subscriber={subscriber} onClose={close} />
+      ) : (
+        <SendAgainDialog {...selection} onClose={close} />
+      ),
+    );
+  }
   return (
-    <>
-      <Show
-        when={props.cause.event_ids}
-        fallback={
-          <p class="caution">
-            <a href={buildAffectedEventsPath(props.cause)}>{words().inexact}</a>
-          </p>
+    <Show
+      when={props.cause.event_ids}
+      fallback={
+        <p class="caution">
+          <a href={buildAffectedEventsPath(props.cause)}>{words().inexact}</a>
+        </p>
+      }
+    >
+      <Panel
+        title={formatLostWorkTitle(props.cause, format)}
+        note={t().common.total(number(ids().length))}
+        actions={
+          <ExportButton
+            name="events"
+            columns={["event_id"]}
+            load={async () => ({ items: ids().map((event_id) => ({ event_id })) })}
+          />
         }
       >
-        <Panel
-          title={formatLostWorkTitle(props.cause, format)}
-          note={t().common.total(number(ids().length))}
-          actions={
-            <ExportButton
-              name="events"
-              columns={["event_id"]}
-              load={async () => ({ items: ids().map((event_id) => ({ event_id })) })}
-            />
-          }
-        >
-          <div class="stack">
-            <p>{words().warning(props.cause)}</p>
-            <p class="caution">
-              {words().exactList}
-              {describeFixedMark(props.cause, format)}
-              {repair() && words().fixFirst}
-            </p>
-            <Show when={repair()}>
-              {(action) => (
-                <div class="line">
-                  <Checkbox
-                    checked={chosen().length === ids().length}
-                    onChange={(isOn) => setTicked(new Set(isOn ? ids() : []))}
-                  >
-                    {words().selectAll}
-                  </Checkbox>
-                  <Button
-                    look={action() === "runAgain" ? "caution" : "main"}
-                    needs={action() === "runAgain" ? "admin" : "operator"}
-                    refusal={chosen().length === 0 ? words().fixFirst : undefined}
-                    onPress={() => setDialog(action())}
-                  >
-                    {t()[action()].open}
-                  </Button>
-                </div>
+        <div class="stack">
+          <p>{words().warning(props.cause)}</p>
+          <p class="caution">
+            {words().exactList}
+            {describeFixedMark(props.cause, format)}
+            {repair() && words().fixFirst}
+          </p>
+          <Show when={repair()}>
+            {(action) => (
+              <div class="line">
+                <Checkbox
+                  checked={chosen().length === ids().length}
+                  onChange={(isOn) => setTicked(new Set(isOn ? ids() : []))}
+                >
+                  {words().selectAll}
+                </Checkbox>
+                <Button
+                  look={action() === "runAgain" ? "caution" : "main"}
+                  needs={action() === "runAgain" ? "admin" : "operator"}
+                  refusal={chosen().length === 0 ? words().fixFirst : undefined}
+                  onPress={() => open(action())}
+                >
+                  {t()[action()].open}
+                </Button>
+              </div>
+            )}
+          </Show>
+          <ul>
+            <For each={ids()}>
+              {(id) => (
+                <li class="line">
+                  <Show when={repair()}>
+                    <Tick
+                      label={t().events.select(id)}
+                      checked={ticked().has(id)}
+                      onChange={() => setTicked(ticked().symmetricDifference(new Set([id])))}
+                    />
+                  </Show>
+                  <EventLink whole id={id} />
+                </li>
               )}
-            </Show>
-            <ul>
-              <For each={ids()}>
-                {(id) => (
-                  <li class="line">
-                    <Show when={repair()}>
-                      <Tick
-                        label={t().events.select(id)}
-                        checked={ticked().has(id)}
-                        onChange={() => setTicked(ticked().symmetricDifference(new Set([id])))}
-                      />
-                    </Show>
-                    <EventLink whole id={id} />
-                  </li>
-                )}
-              </For>
-            </ul>
-          </div>
-        </Panel>
-      </Show>
-      <Switch>
-        <Match when={dialog() === "runAgain"}>
-          <RunAgainDialog {...selection()} subscriber={props.cause.subscriber} />
-        </Match>
-        <Match when={dialog() === "sendAgain"}>
-          <SendAgainDialog {...selection()} />
-        </Match>
-      </Switch>
-    </>
+            </For>
+          </ul>
+        </div>
+      </Panel>
+    </Show>
   );
 }

@@ -2,7 +2,7 @@
 import { useLocation, useNavigate } from "@solidjs/router";
 import type { JSX } from "@solidjs/web";
 import type { EventPage } from "@todoke/operations/contract";
-import { createEffect, createMemo, createSignal, Show } from "solid-js";
+import { createEffect, createMemo, createSignal, Show, untrack } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { onRefresh } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
@@ -10,7 +10,8 @@ import { ExportButton } from "../../components/export.tsx";
 import { Select } from "../../forms/fields.tsx";
 import { eventCsvColumns } from "../../rows/event-row.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";
-import { recountInbox } from "../../rows/summary.ts";
+import { recountInbox, shownSummary } from "../../rows/summary.ts";
+import { countTab } from "../../rows/tab-counts.ts";
 import { buildTabPath } from "../../rows/tabs.ts";
 import { overview, recountTabs } from "../../state/session.ts";
 import { countText, moment, t } from "../../text/text.ts";
@@ -92,8 +93,25 @@ function FilteredEvents(): JSX.Element {
       ? { count: page.items.length, capped: false, read_at: page.read_at }
       : total()?.count();
   };
-  /** The total of a long list is not polled. */
+  // The total of a long list is not polled, but the count of its tab is. So that count replaces the
+  // total when it changes, until the list is counted again.
+  const tabCount = createMemo(() => {
+    const counted = countTab(tab(), { overview: overview.data, summary: shownSummary() });
+    const isCounted = counted && !counted.capped && (!counted.isEstimate || isUnsent(filter()));
+    return isCounted && !isNarrowed(filter()) ? counted.count : undefined;
+  });
+  const tabCountAtTotal = createMemo(() => {
+    total()?.count();
+    return untrack(tabCount);
+  });
+  const newerCount = () => {
+    const latest = tabCount();
+    const hasChanged = total()?.count() && latest !== undefined && latest !== tabCountAtTotal();
+    return hasChanged ? { count: latest, capped: false } : undefined;
+  };
+  const shownCount = () => newerCount() ?? count();
   const oldCountAt = () => {
+    if (newerCount()) return overview.data?.counted_at && moment(overview.data.counted_at);
     const at = Date.parse(total()?.count()?.read_at ?? "");
     return now() - at > CURRENT_MILLISECONDS && moment(at);
   };
@@ -110,7 +128,7 @@ function FilteredEvents(): JSX.Element {
         values={[describeSender(filter()), describeExpiry(filter())]}
         total={
           <>
-            <Show when={count()}>
+            <Show when={shownCount()}>
               {(shown) => <span>{t().events.total(countText(shown()), shown().count)}</span>}
             </Show>
             <Show when={oldCountAt()}>{(at) => <span> {t().events.totalAt(at())}</span>}</Show>
@@ -186,7 +204,7 @@ function FilteredEvents(): JSX.Element {
           <EventList
             name={toEventListPath(current)}
             filter={current}
-            total={count()}
+            total={shownCount()}
             changes={pageCache}
             onListed={(page) => setListed({ name: toEventListPath(current), page })}
             onRecount={() => total()?.recount()}

@@ -14,6 +14,27 @@ export interface Total {
 /** A count of several steps is expensive, so a refresh repeats it only after this time. */
 const RECOUNT_MILLISECONDS = 300_000;
 
+const fetchCountStep = (filter: Filter, cursor: string | undefined, signal: AbortSignal) =>
+  sendCountRequest(
+    api["event-count"].$get(
+      { query: { ...toEventQuery(filter), cursor } },
+      withAbortSignal(signal),
+    ),
+  );
+
+export type FreshCount = ReturnType<typeof createFreshCount>;
+
+/** Counts once, for an action on all events that match. `total` is undefined until the count is complete. */
+export function createFreshCount(filter: Filter) {
+  const steps = createSteps((cursor, signal) => fetchCountStep(filter, cursor, signal));
+  function total(): Total | undefined {
+    const [first, last] = [steps.answers()[0], steps.answers().at(-1)];
+    if (steps.state() !== "done" || !first || !last) return undefined;
+    return { count: last.count, capped: last.capped, read_at: first.read_at };
+  }
+  return { ...steps, total };
+}
+
 /**
  * Counts the events that match a filter, in steps. The count is capped (a lower bound) until the
  * last step has responded. Counting reads every key, so it is not polled: only the user's actions
@@ -21,12 +42,7 @@ const RECOUNT_MILLISECONDS = 300_000;
  */
 export function createEventTotal(filter: Filter) {
   const fetchStep = (cursor: string | undefined, signal: AbortSignal) =>
-    sendCountRequest(
-      api["event-count"].$get(
-        { query: { ...toEventQuery(filter), cursor } },
-        withAbortSignal(signal),
-      ),
-    );
+    fetchCountStep(filter, cursor, signal);
   let cachedFirstStep:
     | (Awaited<ReturnType<typeof fetchStep>> & { readonly at: number })
     | undefined;

@@ -11,7 +11,6 @@ export function MarkFixedDialog(props: {
   title: string;
   onClose: () => void;
 }): JSX.Element {
-  // Read once: a warning that arrives while the dialog is open must not be marked.
   const seen = untrack(() => {
     const { reason = "", subscriber, event_types, failed_at = "" } = props.cause;
     return { warning_code: reason, subscriber, event_type: event_types?.[0], up_to: failed_at };

@@ -4,10 +4,12 @@ import type { Event, RecoveryStep, Sandbox } from "@todoke/operations/contract";
 import { createSignal, onSettled, Show } from "solid-js";
 import { api, sendRequest } from "../../api/client.ts";
 import { boostPolling } from "../../api/live.ts";
+import { ActionFailure } from "../../components/action-failure.tsx";
 import { Button } from "../../components/button.tsx";
 import { ProblemNote } from "../../components/loaded.tsx";
 import { StatePill } from "../../components/states.tsx";
 import { EventLink } from "../../components/values.tsx";
+import { createActionSender, type IdempotencyHeader } from "../../state/action.ts";
 import { hasRole, me, overview } from "../../state/session.ts";
 import { moment, t } from "../../text/text.ts";
 
@@ -19,7 +21,6 @@ const words = () => t().sandbox.recovery;
 // Outside the component, so that a run continues while the user looks at the event's own page.
 const [busy, setBusy] = createSignal(false);
 const [steps, setSteps] = createSignal<readonly RecoveryStep[]>([]);
-const [error, setError] = createSignal<unknown>();
 
 const hasSteps = (): boolean => busy() || steps()[0]?.event !== undefined;
 
@@ -32,26 +33,21 @@ function showStep(step: RecoveryStep): void {
   boostPolling();
 }
 
-function clear(): void {
+/** A retry has the same key, so the API repeats no step that it has already taken. */
+async function runDemo(idempotency: IdempotencyHeader): Promise<undefined> {
   setSteps([]);
-  setError();
-}
-
-async function runDemo(): Promise<void> {
-  clear();
   setBusy(true);
   try {
-    const stuck = await sendRequest(api.sandbox.refuse.$post({ json: {}, header: {} }));
+    const stuck = await sendRequest(api.sandbox.refuse.$post({ json: {}, ...idempotency }));
     showStep(stuck);
     if (stuck.event?.state === "pending") {
       await new Promise((resolve) => setTimeout(resolve, READING_MILLISECONDS));
       const json = { event_id: stuck.event.event_id };
-      showStep(await sendRequest(api.sandbox.recover.$post({ json, header: {} })));
+      showStep(await sendRequest(api.sandbox.recover.$post({ json, ...idempotency })));
     }
-  } catch (failure) {
-    setError(failure);
+  } finally {
+    setBusy(false);
   }
-  setBusy(false);
 }
 
 /**
@@ -71,9 +67,11 @@ export function RecoveryDemo(props: { isQuiet: boolean }): JSX.Element {
 
 function Demo(props: { isQuiet: boolean }): JSX.Element {
   const [sandbox, setSandbox] = createSignal<Sandbox>();
+  const [error, setError] = createSignal<unknown>();
+  const sender = createActionSender();
   onSettled(() => {
     if (hasRole("operator")) sendRequest(api.sandbox.$get()).then(setSandbox, setError);
-    return () => busy() || clear();
+    return () => busy() || setSteps([]);
   });
   const isEmpty = () => overview.data?.is_new !== false;
   // An app without demo events can only send one of its own again.
@@ -92,7 +90,7 @@ function Demo(props: { isQuiet: boolean }): JSX.Element {
           look={props.isQuiet ? "quiet" : isEmpty() ? "plain" : "main"}
           needs="operator"
           busy={busy()}
-          onPress={() => void runDemo()}
+          onPress={() => void sender.send({ title: words().button, send: runDemo })}
         >
           {words().button}
         </Button>
@@ -112,6 +110,7 @@ function Demo(props: { isQuiet: boolean }): JSX.Element {
             )}
           </Show>
         </div>
+        <ActionFailure of={sender} />
         <Show when={error()}>
           <ProblemNote error={error()} />
         </Show>

@@ -26,6 +26,23 @@ const KILLED_MILLISECONDS = 120_000;
 const toShownStatus = ({ status, started_at }: SweepRun) =>
   status === "running" && now() - Date.parse(started_at) > KILLED_MILLISECONDS ? "killed" : status;
 
+/**
+ * A paused run counts nothing, and stores zeros. A run that has ended early, or not yet, knows only
+ * the rows that it has read, so its zero does not mean that there are none.
+ */
+function pickCounts(run: SweepRun): Partial<Pick<SweepRun, (typeof counts)[number]>> {
+  const { status, scanned, sent, failed, parked, remaining } = run;
+  if (status === "paused") return {};
+  const isCounted = (count: number) => count > 0 || (status !== "failed" && status !== "running");
+  return {
+    sent,
+    failed,
+    parked,
+    ...(isCounted(scanned) && { scanned }),
+    ...(isCounted(remaining) && { remaining }),
+  };
+}
+
 const isIdle = ({ status, scanned, trigger }: SweepRun): boolean =>
   status === "done" && scanned === 0 && trigger === "schedule";
 
@@ -108,11 +125,16 @@ export function SweeperRuns(): JSX.Element {
           <ExportButton
             name="sweeper-runs"
             columns={[...columns, "trigger", "error"]}
-            load={(cursor, signal) =>
-              sendRequest(
+            load={async (cursor, signal) => {
+              const page = await sendRequest(
                 api.sweeper.runs.$get({ query: { cursor, limit: "200" } }, withAbortSignal(signal)),
-              )
-            }
+              );
+              const items = page.items.map((run) => {
+                const { started_at, status, duration_ms, trigger, error } = run;
+                return { started_at, status, duration_ms, trigger, error, ...pickCounts(run) };
+              });
+              return { ...page, items };
+            }}
           />
         </>
       }
@@ -182,6 +204,10 @@ function RunRow(props: {
   showsError: boolean;
 }): JSX.Element {
   const status = () => toShownStatus(props.run);
+  function formatCount(name: (typeof counts)[number]): string {
+    const count = pickCounts(props.run)[name];
+    return count === undefined ? t().common.none : number(count);
+  }
   return (
     <>
       <tr>
@@ -196,7 +222,7 @@ function RunRow(props: {
             {t().sweeper.status[status()]}
           </Pill>
         </td>
-        <For each={counts}>{(name) => <td class="number">{number(props.run[name])}</td>}</For>
+        <For each={counts}>{(name) => <td class="number">{formatCount(name)}</td>}</For>
         <td class="number">{milliseconds(props.run.duration_ms)}</td>
       </tr>
       <Show when={props.run.sent_ids}>
@@ -221,7 +247,9 @@ function RunRow(props: {
           <td colspan={counts.length + 3}>
             <p class="small">
               <strong>{props.repeats}</strong>{" "}
-              <span class="quiet">{t().sweeper.runs.latestFigures}</span>
+              <Show when={props.run.status !== "paused"}>
+                <span class="quiet">{t().sweeper.runs.latestFigures}</span>
+              </Show>
             </p>
           </td>
         </tr>

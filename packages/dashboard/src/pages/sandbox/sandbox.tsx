@@ -1,18 +1,23 @@
 import type { JSX } from "@solidjs/web";
 import type { Sandbox, SandboxChange } from "@todoke/operations/contract";
-import { createSignal, For, onSettled, Show } from "solid-js";
+import { createMemo, createSignal, For, Show } from "solid-js";
 import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
-import { boostPolling, createPolled, POLL_SECONDS } from "../../api/live.ts";
+import { createPolled, POLL_SECONDS } from "../../api/live.ts";
+import { ActionFailure } from "../../components/action-failure.tsx";
 import { Button } from "../../components/button.tsx";
-import { Empty, Loaded, ProblemNote } from "../../components/loaded.tsx";
+import { Empty, Loaded } from "../../components/loaded.tsx";
 import { Panel } from "../../components/panel.tsx";
 import { Dialog } from "../../forms/dialog.tsx";
 import { Checkbox, Select, Slider, TextArea, TextField } from "../../forms/fields.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { StateCounts } from "../../rows/state-counts.tsx";
 import { pollSummary } from "../../rows/summary.ts";
+import {
+  type ActionSender,
+  createActionSender,
+  type IdempotencyHeader,
+} from "../../state/action.ts";
 import { followOverview, me, overview } from "../../state/session.ts";
-import { showToast } from "../../state/toasts.ts";
 import { duration, milliseconds, number, percent, t } from "../../text/text.ts";
 
 /** Sends events and injects faults into the local system. */
@@ -34,41 +39,30 @@ export function SandboxPage(): JSX.Element {
   );
 }
 
-/**
- * The typed client wants `header` with each write. It can hold an idempotency key, which this page
- * does not send.
- */
-const header = {};
-
-// One action runs at a time, so all panels share its state.
-const [busy, setBusy] = createSignal(false);
-const [error, setError] = createSignal<unknown>();
-
-/**
- * Runs an action, and refreshes the page.
- *
- * @param act returns the text of its toast, if it has one
- */
-async function runAction(act: () => Promise<string | undefined>): Promise<void> {
-  setBusy(true);
-  setError();
-  try {
-    const text = await act();
-    if (text) showToast({ tone: "good", text });
-  } catch (failure) {
-    setError(failure);
-  }
-  setBusy(false);
-  boostPolling();
+/** The actions of one panel. A failure shows in that panel, beside the control that was used. */
+function createPanelActions(title: () => string) {
+  const sender = createActionSender();
+  /** @param send returns the text of its toast */
+  const run = (send: (idempotency: IdempotencyHeader) => Promise<string>) =>
+    void sender.send({
+      title: title(),
+      send: async (idempotency) => ({ tone: "good", text: await send(idempotency) }),
+    });
+  const change = (json: SandboxChange) =>
+    void sender.send({
+      title: title(),
+      send: async (idempotency) =>
+        void (await sendRequest(api.sandbox.$put({ json, ...idempotency }))),
+    });
+  return { sender, run, change };
 }
 
-const changeSandbox = (json: SandboxChange) =>
-  runAction(async () => void (await sendRequest(api.sandbox.$put({ json, header }))));
-
-function Failure(): JSX.Element {
+/** Renders controls anew after a failure, because they would keep a value that the API does not have. */
+function Settings(props: { sender: ActionSender; children: JSX.Element }): JSX.Element {
+  const version = createMemo<number>((previous = 1) => previous + (props.sender.failure() ? 1 : 0));
   return (
-    <Show when={error()}>
-      <ProblemNote error={error()} />
+    <Show keyed when={version()}>
+      {(_) => props.children}
     </Show>
   );
 }
@@ -79,11 +73,9 @@ function SandboxPanels(): JSX.Element {
   );
   const summary = pollSummary(POLL_SECONDS);
   followOverview();
-  onSettled(() => () => setError());
   return (
     <>
       <StateCounts overview={overview.data} summary={summary()} />
-      <Failure />
       <Loaded of={sandbox}>
         {(current) => (
           <div class="columns sandbox">
@@ -105,8 +97,8 @@ function SandboxPanels(): JSX.Element {
   );
 }
 
-async function createStoppedEvent(): Promise<string> {
-  const { event_id } = await sendRequest(api.sandbox.park.$post({ json: {}, header }));
+async function createStoppedEvent(idempotency: IdempotencyHeader): Promise<string> {
+  const { event_id } = await sendRequest(api.sandbox.park.$post({ json: {}, ...idempotency }));
   return t().sandbox.stop.done(event_id);
 }
 
@@ -118,20 +110,23 @@ const MAX_EVENTS = 1_000;
 
 function SendPanel(props: PanelProps): JSX.Element {
   const words = () => t().sandbox.send;
+  const { sender, run, change } = createPanelActions(() => words().title);
   const [text, setText] = createSignal("10");
   const [duplicate_share, setDuplicates] = createSignal(0.2);
   const [malformed_share, setMalformed] = createSignal(0);
   const count = () => Number(text());
   const isWrong = () => !Number.isInteger(count()) || count() < 1 || count() > MAX_EVENTS;
   const wrong = () => (isWrong() ? words().wrong : undefined);
-  async function send(): Promise<string> {
+  function send(): void {
     const json = {
       count: count(),
       duplicate_share: duplicate_share(),
       malformed_share: malformed_share(),
     };
-    const sent = await sendRequest(api.sandbox.events.$post({ json, header }));
-    return words().done(number(sent.messages), number(sent.duplicates), number(sent.malformed));
+    run(async (idempotency) => {
+      const sent = await sendRequest(api.sandbox.events.$post({ json, ...idempotency }));
+      return words().done(number(sent.messages), number(sent.duplicates), number(sent.malformed));
+    });
   }
   return (
     <Panel title={words().title}>
@@ -161,22 +156,19 @@ function SendPanel(props: PanelProps): JSX.Element {
         text={percent}
         onChange={setMalformed}
       />
-      <Button
-        icon="send"
-        look="main"
-        busy={busy()}
-        refusal={wrong()}
-        onPress={() => runAction(send)}
-      >
+      <Button icon="send" look="main" busy={sender.isBusy()} refusal={wrong()} onPress={send}>
         {words().submit(number(count() || 0))}
       </Button>
-      <Checkbox
-        hint={words().demoHint}
-        checked={props.sandbox.demo_events}
-        onChange={(demo_events) => changeSandbox({ demo_events })}
-      >
-        {words().demo}
-      </Checkbox>
+      <Settings sender={sender}>
+        <Checkbox
+          hint={words().demoHint}
+          checked={props.sandbox.demo_events}
+          onChange={(demo_events) => change({ demo_events })}
+        >
+          {words().demo}
+        </Checkbox>
+      </Settings>
+      <ActionFailure of={sender} />
     </Panel>
   );
 }
@@ -195,11 +187,13 @@ function CustomMessagesPanel(): JSX.Element {
   const words = () => t().sandbox.own;
   const [text, setText] = createSignal("");
   const messages = () => splitMessages(text());
-  async function send(): Promise<string> {
-    const sent = await sendRequest(
-      api.sandbox.messages.$post({ json: { messages: messages() }, header }),
-    );
-    return words().done(number(sent.messages));
+  const { sender, run } = createPanelActions(() => words().title);
+  function send(): void {
+    const json = { messages: messages() };
+    run(async (idempotency) => {
+      const sent = await sendRequest(api.sandbox.messages.$post({ json, ...idempotency }));
+      return words().done(number(sent.messages));
+    });
   }
   return (
     <Panel title={words().title}>
@@ -214,12 +208,13 @@ function CustomMessagesPanel(): JSX.Element {
       />
       <Button
         icon="send"
-        busy={busy()}
+        busy={sender.isBusy()}
         refusal={messages().length === 0 ? words().none : undefined}
-        onPress={() => runAction(send)}
+        onPress={send}
       >
         {words().submit(number(messages().length || 1))}
       </Button>
+      <ActionFailure of={sender} />
     </Panel>
   );
 }
@@ -236,6 +231,7 @@ const NO_FAULTS = {
 /** A fault applies at once and lasts until it is cleared. */
 function FaultsPanel(props: PanelProps): JSX.Element {
   const words = () => t().sandbox.faults;
+  const { sender, run, change } = createPanelActions(() => words().title);
   const isHealthy = () =>
     Object.entries(props.sandbox).every(([name, value]) => !(name in NO_FAULTS && value));
   const createShareFormatter = (describe: (text: string) => string) => (value: number) =>
@@ -245,67 +241,70 @@ function FaultsPanel(props: PanelProps): JSX.Element {
       title={words().title}
       actions={
         <Show when={!isHealthy()}>
-          <Button small onPress={() => changeSandbox(NO_FAULTS)}>
+          <Button small onPress={() => change(NO_FAULTS)}>
             {words().clearAll}
           </Button>
         </Show>
       }
     >
-      <Checkbox
-        hint={words().sns_refusesHint}
-        checked={props.sandbox.sns_refuses}
-        onChange={(sns_refuses) => changeSandbox({ sns_refuses })}
-      >
-        {words().sns_refuses}
-      </Checkbox>
-      <Checkbox
-        hint={words().dynamodb_refusesHint}
-        checked={props.sandbox.dynamodb_refuses}
-        onChange={(dynamodb_refuses) => changeSandbox({ dynamodb_refuses })}
-      >
-        {words().dynamodb_refuses}
-      </Checkbox>
-      <Show when={props.sandbox.subscribers[0]}>
-        <Select
-          label={words().failing_subscriber}
-          hint={words().failing_subscriberHint}
-          value={props.sandbox.failing_subscriber}
-          options={["", ...props.sandbox.subscribers].map((value) => ({
-            value,
-            label: value || t().common.off,
-          }))}
-          onChange={(failing_subscriber) => changeSandbox({ failing_subscriber })}
+      <ActionFailure of={sender} />
+      <Settings sender={sender}>
+        <Checkbox
+          hint={words().sns_refusesHint}
+          checked={props.sandbox.sns_refuses}
+          onChange={(sns_refuses) => change({ sns_refuses })}
+        >
+          {words().sns_refuses}
+        </Checkbox>
+        <Checkbox
+          hint={words().dynamodb_refusesHint}
+          checked={props.sandbox.dynamodb_refuses}
+          onChange={(dynamodb_refuses) => change({ dynamodb_refuses })}
+        >
+          {words().dynamodb_refuses}
+        </Checkbox>
+        <Show when={props.sandbox.subscribers[0]}>
+          <Select
+            label={words().failing_subscriber}
+            hint={words().failing_subscriberHint}
+            value={props.sandbox.failing_subscriber}
+            options={["", ...props.sandbox.subscribers].map((value) => ({
+              value,
+              label: value || t().common.off,
+            }))}
+            onChange={(failing_subscriber) => change({ failing_subscriber })}
+          />
+        </Show>
+        <Slider
+          label={words().crash_share}
+          hint={words().crash_shareHint(number(props.sandbox.processes_killed))}
+          value={props.sandbox.crash_share}
+          most={1}
+          step={0.05}
+          text={createShareFormatter(words().ofBatches)}
+          onChange={(crash_share) => change({ crash_share })}
         />
-      </Show>
-      <Slider
-        label={words().crash_share}
-        hint={words().crash_shareHint(number(props.sandbox.processes_killed))}
-        value={props.sandbox.crash_share}
-        most={1}
-        step={0.05}
-        text={createShareFormatter(words().ofBatches)}
-        onChange={(crash_share) => changeSandbox({ crash_share })}
-      />
-      <Slider
-        label={words().slow_publish_ms}
-        hint={words().slow_publish_msHint}
-        value={props.sandbox.slow_publish_ms}
-        most={10_000}
-        step={250}
-        text={(value) => (value === 0 ? t().common.off : milliseconds(value))}
-        onChange={(slow_publish_ms) => changeSandbox({ slow_publish_ms })}
-      />
-      <Slider
-        label={words().conflict_share}
-        hint={words().conflict_shareHint}
-        value={props.sandbox.conflict_share}
-        most={1}
-        step={0.05}
-        text={createShareFormatter(words().ofTransactions)}
-        onChange={(conflict_share) => changeSandbox({ conflict_share })}
-      />
+        <Slider
+          label={words().slow_publish_ms}
+          hint={words().slow_publish_msHint}
+          value={props.sandbox.slow_publish_ms}
+          most={10_000}
+          step={250}
+          text={(value) => (value === 0 ? t().common.off : milliseconds(value))}
+          onChange={(slow_publish_ms) => change({ slow_publish_ms })}
+        />
+        <Slider
+          label={words().conflict_share}
+          hint={words().conflict_shareHint}
+          value={props.sandbox.conflict_share}
+          most={1}
+          step={0.05}
+          text={createShareFormatter(words().ofTransactions)}
+          onChange={(conflict_share) => change({ conflict_share })}
+        />
+      </Settings>
       <Show when={props.sandbox.has_demo}>
-        <Button busy={busy()} onPress={() => runAction(createStoppedEvent)}>
+        <Button busy={sender.isBusy()} onPress={() => run(createStoppedEvent)}>
           {t().sandbox.stop.button}
         </Button>
       </Show>
@@ -318,23 +317,26 @@ const advances = { minutes: 120, day: 86_400, month: 31 * 86_400 } as const;
 function ClockPanel(props: PanelProps): JSX.Element {
   const words = () => t().sandbox.clock;
   const ahead = () => props.sandbox.clock_ahead_seconds;
-  async function advance(seconds: number): Promise<string> {
-    const { rows_deleted } = await sendRequest(
-      api.sandbox.clock.$post({ json: { seconds }, header }),
-    );
-    return words().done(number(rows_deleted));
-  }
+  const { sender, run } = createPanelActions(() => words().title);
+  const advance = (seconds: number) =>
+    run(async (idempotency) => {
+      const { rows_deleted } = await sendRequest(
+        api.sandbox.clock.$post({ json: { seconds }, ...idempotency }),
+      );
+      return words().done(number(rows_deleted));
+    });
   return (
     <Panel title={words().title} note={ahead() > 0 ? words().ahead(duration(ahead())) : undefined}>
       <div class="line">
         <For each={["minutes", "day", "month"] as const}>
           {(step) => (
-            <Button busy={busy()} onPress={() => runAction(() => advance(advances[step]))}>
+            <Button busy={sender.isBusy()} onPress={() => advance(advances[step])}>
               {words().steps[step]}
             </Button>
           )}
         </For>
       </div>
+      <ActionFailure of={sender} />
       <p class="field-hint">{words().hint}</p>
     </Panel>
   );
@@ -343,36 +345,52 @@ function ClockPanel(props: PanelProps): JSX.Element {
 function ResetPanel(): JSX.Element {
   const words = () => t().sandbox.reset;
   const [open, setOpen] = createSignal(false);
-  const [consent, setConsent] = createSignal(false);
-  async function reset(): Promise<string> {
-    await sendRequest(api.sandbox.reset.$post({ json: {}, header }));
-    setOpen(false);
-    return words().done;
-  }
   return (
     <Panel title={words().title}>
       <p class="quiet">{words().body}</p>
       <Button onPress={() => setOpen(true)}>{words().button}</Button>
       <Show when={open()}>
-        <Dialog title={words().button} locked={busy()} onClose={() => setOpen(false)}>
-          <p>{words().body}</p>
-          <Checkbox checked={consent()} onChange={setConsent}>
-            {words().consent}
-          </Checkbox>
-          <Failure />
-          <div class="line dialog-actions">
-            <Button onPress={() => setOpen(false)}>{t().common.cancel}</Button>
-            <Button
-              look="danger"
-              busy={busy()}
-              refusal={consent() ? undefined : words().consent}
-              onPress={() => runAction(reset)}
-            >
-              {words().submit}
-            </Button>
-          </div>
-        </Dialog>
+        <ResetDialog onClose={() => setOpen(false)} />
       </Show>
     </Panel>
+  );
+}
+
+function ResetDialog(props: { onClose: () => void }): JSX.Element {
+  const words = () => t().sandbox.reset;
+  const sender = createActionSender();
+  const [consent, setConsent] = createSignal(false);
+  function reset(): void {
+    if (sender.isUnknown()) return void sender.retry();
+    void sender.send({
+      title: words().button,
+      async send(idempotency) {
+        await sendRequest(api.sandbox.reset.$post({ json: {}, ...idempotency }));
+        return { tone: "good", text: words().done };
+      },
+      onDone: props.onClose,
+    });
+  }
+  return (
+    <Dialog title={words().button} locked={sender.isBusy()} onClose={props.onClose}>
+      <p>{words().body}</p>
+      <Checkbox checked={consent()} onChange={setConsent}>
+        {words().consent}
+      </Checkbox>
+      <ActionFailure of={sender} hasRetry={false} />
+      <div class="line dialog-actions">
+        <Button refusal={sender.isBusy() ? t().common.busy : undefined} onPress={props.onClose}>
+          {sender.isUnknown() ? t().common.close : t().common.cancel}
+        </Button>
+        <Button
+          look="danger"
+          busy={sender.isBusy()}
+          refusal={consent() ? undefined : words().consent}
+          onPress={reset}
+        >
+          {sender.isUnknown() ? t().common.retry : words().submit}
+        </Button>
+      </div>
+    </Dialog>
   );
 }

@@ -59,6 +59,19 @@ export const words = {
     typedBody: "It is lost if you close this dialog.",
     keepWriting: "Keep writing",
     closeAnyway: "Close without sending",
+    halfFilled: "Enter both a date and a time, or clear the field.",
+  },
+  actions: {
+    results: { refused: "Not done.", unknown: "It is not known whether this was done." },
+    retryIsSafe: "You can try again, because it is never done twice.",
+    accepted:
+      "The API has accepted the request, but its answer was lost. This page and Activity show the result.",
+    jobStarted: "The job has started. Activity shows its progress.",
+    left: {
+      refused: (action: string, cause: string) => `“${action}” was not done. ${cause}`,
+      unknown: (action: string, cause: string) =>
+        `It is not known whether “${action}” was done. ${cause} Check Activity before you repeat it.`,
+    },
   },
   problems: {
     invalid_request: "The request is invalid.",
@@ -71,7 +84,7 @@ export const words = {
     already_sent: "The event has already been sent. Nothing was changed.",
     not_parked: "The event is no longer stopped. Nothing was changed.",
     nothing_to_publish: "This event has no notification to publish. Nothing was changed.",
-    conflict: "Another person or process changed this first. Refresh, then try again.",
+    conflict: "Another person or process changed this first.",
     repeated: "This request was already carried out. It was not repeated.",
     body_too_large: "The request is too large. Send less at once.",
     not_json: "The API accepts only JSON.",

@@ -244,6 +244,8 @@ export const actions = {
   "dead_letters.discard": "Discarded dead letters",
   "dead_letters.restore": "Restored dead letters",
   "undelivered.resend": "Sent undelivered notifications again",
+  "undelivered.discard": "Discarded undelivered notifications",
+  "undelivered.restore": "Restored undelivered notifications",
   "job.stop": "Stopped a job",
 };
 
@@ -372,6 +374,16 @@ export const words = {
       unchecked: "This body could not be checked. If you send it, it may fail again.",
       notApplied: "This body would change nothing. If you send it, the dead letter may be closed.",
     },
+    changedMeanwhile:
+      "The dead letter has changed since you opened it. Your text is kept. If you send it again, it replaces the current message.",
+    closedMeanwhile: "The dead letter was resolved or discarded, so it cannot be corrected.",
+    changesByOthers: "Changes since you opened it",
+    redrive: {
+      by: (actor: string, at: string) => `Redriven by ${actor} (${at}).`,
+      waiting: "The consumer has not processed it yet.",
+      failed: (reason: string) => `It failed again: ${reason}.`,
+      ended: (result: string) => `${result}.`,
+    },
     sendAnyway: "Send it anyway",
     outOfOrder:
       "This is a FIFO queue. What you send now arrives out of order, after the later events of its message group.",
@@ -416,6 +428,12 @@ export const words = {
     result: "Result",
     noneYet: "No results yet",
     stop: "Stop",
+    stopTitle: "Stop the job",
+    stopped: "The job is stopped. What it has already done stays.",
+    ended: (state: string, outcomes: string) => `${state}: ${outcomes}.`,
+    nothingFound: "it found nothing to act on",
+    noFilter: "All, without a filter",
+    matchedAt: (at: string) => `Selected at ${at}. Later matches are left out.`,
     stopReason: "Stopped on the page",
     rate: "At most",
     perSecond: (events: string) => `${events} a second`,

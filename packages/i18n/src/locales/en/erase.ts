@@ -53,6 +53,10 @@ export const words = {
     consentFirst: "Confirm that you give up the unfinished items.",
     reasonExample: "Erasure request 1042",
     done: (count: string) => `Erased ${of(count, "item")}.`,
+    already: (count: string) => `Already erased: ${count}.`,
+    gone: (count: string) =>
+      `Not erased: ${count}, no longer stored. A timer that is gone has fired, so check the list for its event.`,
+    notYet: (count: string) => `Still to erase: ${count}.`,
     changed: (count: string) => `Not erased: ${count}, changed since the search. Check the list.`,
     erasedAt: (time: string) => `The content was erased (${time}).`,
     otherComponents:

@@ -66,6 +66,7 @@ export const words = {
     selected: (events: string) => `${events} selected`,
     selectAll: (events: string) => `Select all ${events} that match`,
     selectedAll: (events: string) => `All ${events} matching events selected`,
+    counting: "Counting the matching events …",
     clearSelection: "Clear",
     empty: {
       nothingYet: "No events yet",

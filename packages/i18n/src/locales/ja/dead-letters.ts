@@ -187,6 +187,8 @@ export const actions = {
   "dead_letters.discard": "デッドレターを破棄",
   "dead_letters.restore": "デッドレターを復元",
   "undelivered.resend": "未処理の通知を再送",
+  "undelivered.discard": "未処理の通知を破棄",
+  "undelivered.restore": "未処理の通知を復元",
   "job.stop": "ジョブを停止",
 };
 
@@ -340,6 +342,16 @@ export const words: typeof english = {
       notApplied:
         "この本文を送信しても何も反映されません。デッドレターは解決済みになる場合があります。",
     },
+    changedMeanwhile:
+      "開いた後にデッドレターが変更されました。入力内容は残っています。もう一度送信すると、現在の本文を置き換えます。",
+    closedMeanwhile: "このデッドレターは解決済みまたは破棄済みのため、修正できません。",
+    changesByOthers: "開いた後の変更",
+    redrive: {
+      by: (actor, at) => `${actor} が再処理しました（${at}）。`,
+      waiting: "コンシューマーはまだ処理していません。",
+      failed: (reason) => `再び失敗しました：${reason}。`,
+      ended: (result) => `結果：${result}。`,
+    },
     sendAnyway: "それでも送信する",
     outOfOrder:
       "FIFO キューです。今送信すると、同じメッセージグループの後続イベントより後に届き、順序が入れ替わります。",
@@ -384,6 +396,12 @@ export const words: typeof english = {
     result: "結果",
     noneYet: "結果はまだありません",
     stop: "停止",
+    stopTitle: "ジョブを停止",
+    stopped: "ジョブを停止しました。処理済みの分はそのまま残ります。",
+    ended: (state, outcomes) => `${state}：${outcomes}。`,
+    nothingFound: "対象はありませんでした",
+    noFilter: "すべて（絞り込みなし）",
+    matchedAt: (at) => `${at} 時点の該当分です。それ以降に該当したものは含みません。`,
     stopReason: "画面から停止",
     rate: "速度の上限",
     perSecond: (events) => `毎秒 ${events} 件`,

@@ -53,6 +53,10 @@ export const words: typeof english.words = {
     consentFirst: "未完了の項目の処理を中止することを確認してください。",
     reasonExample: "消去依頼 1042",
     done: (count) => `${count} 件を消去しました。`,
+    already: (count) => `${count} 件はすでに消去されていました。`,
+    gone: (count) =>
+      `${count} 件はすでに存在しないため、消去していません。なくなったタイマーは発火済みです。そのイベントを一覧で確認してください。`,
+    notYet: (count) => `残りは ${count} 件です。`,
     changed: (count) =>
       `${count} 件は検索後に変更されたため、消去していません。一覧を確認してください。`,
     erasedAt: (time) => `内容は ${time} に消去されました。`,

@@ -65,6 +65,7 @@ export const words: typeof english = {
     selected: (events) => `${events} 件を選択中`,
     selectAll: (events) => `該当する ${events} 件すべてを選択`,
     selectedAll: (events) => `該当する ${events} 件すべてを選択中`,
+    counting: "該当するイベントを数えています…",
     clearSelection: "選択を解除",
     empty: {
       nothingYet: "まだイベントがありません",

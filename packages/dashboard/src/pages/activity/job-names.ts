@@ -1,0 +1,27 @@
+// Names a job and what it was started for.
+import type { Job } from "@todoke/operations/contract";
+import { describeReason } from "../../rows/dead-letter-table.tsx";
+import { formatPeriod } from "../../rows/list-bar.tsx";
+import { t } from "../../text/text.ts";
+
+/** The API has one discard and one restore for dead letters and for undelivered notifications. */
+export function formatJobTitle(action: string, job: Job | undefined): string {
+  const isOfNotifications = job?.selection?.kind === "undelivered";
+  return t().activity.actionOf(
+    isOfNotifications ? action.replace("dead_letters.", "undelivered.") : action,
+  );
+}
+
+/** "To Mail · order.placed · May 19, 00:00 – May 19, 23:59", or "order.placed · Not JSON" */
+export function formatSelection({ kind, replay, selection = {} }: Job): string {
+  const { state, subscriber, event_type, reason, matched_at } = selection;
+  const conditions = [
+    kind === "subscriber.rerun" && t().runAgain.title,
+    replay ? t().sendAgain.to(replay.subscriber) : subscriber,
+    state && t().common.states[state === "on_time" ? "pending" : state],
+    replay?.event_types?.join(t().jobs.list) ?? event_type,
+    reason && describeReason(reason),
+    formatPeriod(replay ?? selection),
+  ].filter(Boolean);
+  return conditions.length === 0 && matched_at ? t().jobs.noFilter : conditions.join(" · ");
+}
