@@ -119,7 +119,7 @@ const SECRETS = {
   "GET /jobs/{job_id}": "guess job ownid type",
   "GET /jobs/{job_id}/results": "guess job ownid type",
   "GET /replay-count?subscriber=Mailer": "",
-  "GET /type-figures": "",
+  "GET /type-figures": "type",
   "GET /sweeper": "sns",
   "GET /sweeper/runs": "sns",
   "GET /sweeper/run-count": "",
@@ -165,6 +165,8 @@ test.each([
   ["/search/events?text=hushbody", "items"],
   ["/search/dead-letters?text=hushbody", "items"],
   ["/search/dead-letters?text=hushownid", "items"],
+  ["/dead-letters/list?event_type=hushtype", "items"],
+  ["/dead-letters/groups?event_type=hushtype", "items"],
 ])("%s does not confirm a viewer's guess", async (path, list) => {
   expect((await world.get(path, "operator"))[list]).not.toHaveLength(0);
   expect((await world.get(path, "viewer"))[list]).toEqual([]);

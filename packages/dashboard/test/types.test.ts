@@ -7,9 +7,10 @@ import {
   putFailures,
   putRows,
 } from "@todoke/testing/fill";
+import axe from "axe-core";
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import { act, recorded, send, system, useSystem } from "./system.ts";
-import { exportCsv, open, says, textOf, updatesTo, useBrowser, verdict } from "./visit.ts";
+import { confirm, exportCsv, open, says, textOf, updatesTo, useBrowser, verdict } from "./visit.ts";
 
 useSystem({ app: giftsApp });
 useBrowser();
@@ -37,9 +38,8 @@ test("each type has its figures, and they lead to lists with the same totals", a
   await page.getByRole("navigation").getByRole("link", { name: "Types" }).click();
   await updatesTo(row("season.opened"), /:\d\d 2 1 1 0 0 0$/);
   await updatesTo(row("price.changed"), / 0 0 0 1 0 0$/);
-  await says(row("Type not known"), / 0 0 1 0 0 0$/);
+  await says(row("random.8f3a"), /Not registered 0 0 1 0 0 0$/);
   await says(row(QUIET), /Quiet 0 0 0 0 0 0$/);
-  expect(await textOf(main)).not.toContain("random");
   expect(await exportCsv(page)).toContainEqual(
     expect.stringMatching(/^"season.opened",2,1,1,0,0,"20/),
   );
@@ -61,7 +61,7 @@ test("each type has its figures, and they lead to lists with the same totals", a
 test("range and order are in the URL, and a changed figure moves no row", async () => {
   const page = await open("/types?order=failures");
   const names = page.getByRole("rowheader");
-  await says(names, `price.changed season.opened Type not known ${QUIET}`);
+  await says(names, `price.changed random.8f3a season.opened ${QUIET}`);
   await putFailures(
     system.clients.dynamodb,
     ["A", "B"].map((id) => ({ ...buildFailure(id), eventType: QUIET })),
@@ -69,7 +69,7 @@ test("range and order are in the URL, and a changed figure moves no row", async 
   await updatesTo(page.getByRole("row").last(), /more .* Quiet 0 0 2 0 0 0$/);
 
   await page.getByText("Longest quiet").click();
-  await says(names, `${QUIET} season.opened price.changed Type not known`);
+  await says(names, `${QUIET} season.opened price.changed random.8f3a`);
   await page.getByText("7 days").click();
   await says(page.getByRole("row").nth(1), /May 17, 12:\d\d 5 0 2 0 0 0$/);
   expect(new URL(page.url()).search).toBe("?order=silence&range=week");
@@ -95,7 +95,7 @@ test("ignored types are counted, and have no link to an empty list", async () =>
   await updatesTo(row("line.follow"), /Ignored, not stored 0 0 0 0 0 2 2 by wildcard$/);
   await updatesTo(row("ping"), /Ignored, not stored 0 0 0 0 0 1$/);
   expect(await row("line.follow").getByRole("link").count()).toBe(0);
-  expect(await exportCsv(page)).toContainEqual(expect.stringMatching(/^"line.follow",0,.*,2,2$/));
+  expect(await exportCsv(page)).toContainEqual(expect.stringMatching(/^"line.follow",0,.*,2,2,$/));
 
   await send(Array.from({ length: 70 }, (_, index) => event(`line.invented${index}`, {})));
   await updatesTo(page.getByRole("main"), /Too many types are ignored/);
@@ -119,6 +119,75 @@ test("Types and the charts say so if their counts are an estimate, and only then
   await putRows(system.clients.dynamodb, "Ops", rows);
   await updatesTo(types.getByRole("main"), /These counts are an estimate/);
   await says((await open("/")).getByRole("main"), /The charts are an estimate/);
+});
+
+describe("unknown types", () => {
+  const ODD = '=<b>a & "b"</b>. c ';
+  const repeat = (length: number, body: (index: number) => string) =>
+    Array.from({ length }, (_, index) => body(index));
+
+  beforeAll(async () => {
+    await system.reset();
+    await send([
+      ...repeat(6, (id) => event("order.lost", { id })),
+      ...repeat(4, (id) => event(ODD, { id })),
+      ...repeat(21, (index) => event(`random.${10 + index}`, {})),
+      ...repeat(5, (id) => `{"type":"season.opened","data":{"id":${id}`),
+      event("season.opened", {}),
+    ]);
+    await vi.waitUntil(async () => (await act("GET", "/dead-letters")).count === 37, 60_000);
+  });
+
+  test("each figure of dead letters agrees with its list and with that list's CSV", async () => {
+    const page = await open("/types");
+    const main = page.getByRole("main");
+    await says(main, /Other unregistered types .* Type not known/);
+    expect(await page.getByText("Not registered", { exact: true }).count()).toBe(20);
+    expect((await exportCsv(page)).slice(-2)).toEqual([
+      expect.stringMatching(/^(""|),0,0,3,.*"unknown"$/),
+      expect.stringMatching(/^(""|),0,0,5,.*"missing"$/),
+    ]);
+    const figures = [
+      ["order.lost", 6, '"order.lost"'],
+      [ODD.trim(), 4, `"'=<b>a & ""b""</b>. c "`],
+      ["Other unregistered types", 3, /"random\.(28|29|30)"/],
+      ["Type not known", 5, '"not_json"'],
+    ] as const;
+    for (const [name, count, inEachLine] of figures) {
+      const row = page.getByRole("row").filter({ hasText: name });
+      await row.getByRole("link", { name: String(count), exact: true }).click();
+      await says(main, `Filtered: ${count} dead letters`);
+      await expect.poll(() => page.locator("[data-row]").count()).toBe(count);
+      const [, ...lines] = await exportCsv(page);
+      expect(lines).toEqual(Array(count).fill(expect.stringMatching(toPattern(inEachLine))));
+      await page.goBack();
+    }
+  });
+
+  const toPattern = (text: string | RegExp) =>
+    typeof text === "string" ? new RegExp(text.replaceAll(".", "\\.")) : text;
+
+  test("an action on the other types takes exactly their list, and a typed name finds its own", async () => {
+    const page = await open("/types");
+    const main = page.getByRole("main");
+    await page.getByRole("row", { name: "Other unregistered types" }).getByRole("link").click();
+    await says(main, "Filtered: 3 dead letters");
+    await page.evaluate(axe.source);
+    expect(await page.evaluate("axe.run().then((all) => all.violations)")).toEqual([]);
+    await page.getByRole("button", { name: /^Discard 3/ }).click();
+    await page.getByLabel("type exactly").fill("discard 3");
+    await confirm(page, "Noise", /^Discard 3/);
+    await expect.poll(async () => (await act("GET", "/dead-letters")).count).toBe(34);
+    await page.getByLabel("Status").selectOption("Discarded");
+    await expect
+      .poll(async () => (await page.locator("td.cell-event_type").allInnerTexts()).toSorted())
+      .toEqual(["random.28", "random.29", "random.30"]);
+
+    await page.goto("/dead-letters");
+    await page.getByLabel("Type", { exact: true }).fill("order.lost");
+    await page.keyboard.press("Enter");
+    await says(main, /Filtered: 6 dead letters.*order.lost · Unknown event type 6/);
+  });
 });
 
 describe("events without a notification, and events that wait", () => {

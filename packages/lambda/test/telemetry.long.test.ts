@@ -63,7 +63,12 @@ async function startConsumer(variables: Record<string, string> = {}, name = "con
     async types() {
       const clock = () => Date.now() + ahead;
       const context = wirePublishing({ ...world.host, dynamodb: world.direct, clock });
-      const { items } = await readTypeFigures({ range: "hour" }, noCache, context);
+      const { items } = await readTypeFigures(
+        { range: "hour" },
+        { name: "test", role: "viewer" },
+        noCache,
+        context,
+      );
       // Without the quiet types of earlier tests.
       return items.filter(({ recorded }) => recorded > 0);
     },

@@ -1,4 +1,5 @@
 import { isoTime } from "@todoke/core/base/time";
+import { readJobRequest } from "@todoke/core/ops/jobs";
 import { toOpsTable } from "@todoke/core/ops/table";
 import { createCounters } from "@todoke/core/telemetry/counters";
 import { readKnownTypes } from "@todoke/operations/stats/known-types";
@@ -114,6 +115,74 @@ test("dead letters and retrying events are the totals of their lists, however ol
   ]);
   expect((await world.get("/dead-letters/list?event_type=order.placed")).total).toBe(2);
   expect((await world.get("/retrying?type=only.retrying")).total).toBe(2);
+  expect((await world.get("/dead-letters/list?type_is=missing")).total).toBe(1);
+  expect((await world.get("/retrying?type_is=missing")).items).toMatchObject([{ event_id: "H" }]);
+});
+
+/** Without facts, as the oldest versions have stored it. Later ones differ only in having them. */
+const buildUnknown = (type: string, id = type) => ({
+  ...buildFailure(id),
+  at: now - MINUTE,
+  eventType: undefined,
+  reason: "unknown_type",
+  detail: `"${type}" is not registered. Registered types: order.placed`,
+});
+const totalOf = async (query: string, as: "viewer" | "operator" = "operator") => {
+  const { total, items } = await world.get(`/dead-letters/list?limit=200&${query}`, as);
+  expect(items).toHaveLength(total);
+  return total;
+};
+
+test("operators get 20 unknown types and each removed one by name, and viewers get their sum", async () => {
+  await count(now, "recorded", ["removed"]);
+  await putFailures(world.direct, [
+    ...many(50, (index) => buildUnknown(`random.${10 + index}`)),
+    ...many(2, (index) => buildUnknown("order.lost", `lost-${index}`)),
+    buildUnknown("removed"),
+    { ...buildFailure("cut"), eventType: undefined, reason: "not_json" },
+    buildFailure("invalid"),
+  ]);
+  const { items, other_unknown_types: others } = await world.get("/type-figures", "operator");
+  expect(items.filter((item: { is_unknown?: true }) => item.is_unknown)).toHaveLength(20);
+  expect(items.slice(-2)).toMatchObject([
+    { event_type: "removed", dead_letters: 1 },
+    { dead_letters: 32 },
+  ]);
+  expect(others.dead_letters).toBe(31);
+  const rest = `except_types=${others.except_types}`;
+  for (const period of ["", `&to=${isoTime(now)}`]) {
+    const queries = ["event_type=order.lost", "event_type=removed", rest, "type_is=unknown"];
+    const totals = await Promise.all(queries.map((query) => totalOf(query + period)));
+    expect(totals).toEqual([2, 1, 31, 53]);
+  }
+  expect((await figures()).other_unknown_types).toEqual({ dead_letters: 53 });
+  expect(await totalOf("type_is=unknown", "viewer")).toBe(53);
+  expect((await world.ask(`GET /dead-letters/list?${rest}`, { as: "viewer" })).status).toBe(403);
+});
+
+test("a job takes only the types of its filter, and closed dead letters keep their type", async () => {
+  const cut = {
+    ...buildFailure("cut"),
+    at: now - MINUTE,
+    eventType: undefined,
+    reason: "not_json",
+  };
+  await putFailures(world.direct, [
+    ...many(3, (index) => buildUnknown("order.lost", `lost-${index}`)),
+    buildUnknown("order.found"),
+    cut,
+  ]);
+  const { id } = await world.job("dead_letters.discard", { type_is: "missing" });
+  expect(await world.eventIds("status=discarded")).toEqual(["cut"]);
+  // The last release ignores `type_is`, and finds no dead letter with this type.
+  expect(await readJobRequest(id, world.context)).toMatchObject({ letters: { event_type: "" } });
+
+  await world.job("dead_letters.discard", { event_type: "order.lost" });
+  expect(await world.eventIds()).toEqual(["order.found"]);
+  expect(await totalOf("status=discarded&event_type=order.lost")).toBe(3);
+  expect(await totalOf("status=discarded&event_type=order.lost", "viewer")).toBe(0);
+  await world.job("dead_letters.restore", { event_type: "order.lost" });
+  expect(await world.eventIds("status=discarded")).toEqual(["cut"]);
 });
 
 test("counters of older versions give a rough time, and their counts go to no type", async () => {

@@ -27,13 +27,17 @@ export const deadLetterRoutes = (context: ApiContext, cache: Cache = createCache
         query: c.DeadLetterGroupQuery,
       }),
       async (http) =>
-        http.json(await listDeadLetterGroups(http.req.valid("query"), cache, context), 200),
+        http.json(
+          await listDeadLetterGroups(http.req.valid("query"), http.var.caller, cache, context),
+          200,
+        ),
     )
     .openapi(
       route("get", "/dead-letters/list", "viewer", "List dead letters", c.DeadLetterPage, {
         query: c.DeadLetterQuery,
       }),
-      async (http) => http.json(await listDeadLetters(http.req.valid("query"), context), 200),
+      async (http) =>
+        http.json(await listDeadLetters(http.req.valid("query"), http.var.caller, context), 200),
     )
     .openapi(
       route(

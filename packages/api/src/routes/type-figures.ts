@@ -11,5 +11,9 @@ export const typeFiguresRoutes = (context: ApiContext, cache: Cache) =>
     route("get", "/type-figures", "viewer", "Read the figures of each event type", c.TypeFigures, {
       query: c.TypeFiguresQuery,
     }),
-    async (http) => http.json(await readTypeFigures(http.req.valid("query"), cache, context), 200),
+    async (http) =>
+      http.json(
+        await readTypeFigures(http.req.valid("query"), http.var.caller, cache, context),
+        200,
+      ),
   );

@@ -18,27 +18,40 @@ import {
   SHARD_COUNT,
   timeShard,
 } from "./items.ts";
-import type { DeadLetterKind, DeadLetterRow, DeadLetterStatus, Listing } from "./row.ts";
+import {
+  type DeadLetterKind,
+  type DeadLetterRow,
+  type DeadLetterStatus,
+  type Listing,
+  toListing,
+} from "./row.ts";
 import { type DeadLetterTable, readDeadLetters } from "./table.ts";
 import { usableId } from "./text.ts";
+import {
+  type DeadLetterType,
+  matchesType,
+  needsUnknownTypes,
+  readDeadLetterType,
+  type TypeFilter,
+} from "./type-filter.ts";
 
-export interface DeadLetterFilter {
+export interface DeadLetterFilter extends TypeFilter {
   readonly kind: DeadLetterKind;
   readonly status: DeadLetterStatus;
   readonly group?: string | undefined;
   readonly reason?: string | undefined;
-  readonly event_type?: string | undefined;
   readonly subscriber?: string | undefined;
   /** Compared with the time in `position`. ISO 8601, and both ends are included. */
   readonly from?: string | undefined;
   readonly to?: string | undefined;
 }
 
-const CAUSE_COLUMNS = ["group", "reason", "event_type", "subscriber"] as const;
+const CAUSE_COLUMNS = ["group", "reason", "subscriber"] as const;
 
 /** Compares all conditions of a filter except kind, status and times. */
-const matchesCause = (listing: Listing | GroupCounter, filter: DeadLetterFilter): boolean =>
-  CAUSE_COLUMNS.every((name) => filter[name] === undefined || filter[name] === listing[name]);
+const matchesCause = (listing: Omit<Listing, "status">, filter: DeadLetterFilter): boolean =>
+  CAUSE_COLUMNS.every((name) => filter[name] === undefined || filter[name] === listing[name]) &&
+  matchesType(listing, filter);
 
 /** Compares all conditions of a filter except kind and times, which never change. */
 export const isListed = (listing: Listing | undefined, filter: DeadLetterFilter): boolean =>
@@ -60,6 +73,11 @@ export async function readCounters(
   return items.map(parseCounter);
 }
 
+const readMatchingCounters = async (filter: DeadLetterFilter, table: DeadLetterTable) =>
+  (await readCounters(filter.kind, table)).filter((counter) =>
+    matchesCause({ ...counter, ...readDeadLetterType(counter) }, filter),
+  );
+
 const allShards = Array.from({ length: SHARD_COUNT }, (_, shard) => shard);
 
 /** With more partitions than this, a filter on the time index takes fewer calls. */
@@ -71,17 +89,36 @@ type Range = readonly [lowest: string, highest: string];
 // A position begins with its time and a space, and "~" sorts after both digits and the space.
 const toPositionRange = ({ from = "0", to = "" }: DeadLetterFilter): Range => [from, `${to}~`];
 
-/** @returns one query for each partition of an index that can hold a match */
+interface Plan {
+  /** One for each partition of an index that can hold a match. */
+  readonly queries: readonly QueryCommandInput[];
+  /** Applies the conditions on the type to the index entries that the queries have found. */
+  readonly keepMatches: (entries: readonly Item[]) => Promise<readonly Item[]>;
+}
+
+/** Leaves out the search text, which is most of an entry. The index by group has only keys. */
+function withoutSearchText(query: QueryCommandInput): QueryCommandInput {
+  if (query.IndexName !== "by_time") return query;
+  const names = { "#position": "position", "#group": "group", "#reason": "reason" };
+  return {
+    ...query,
+    ProjectionExpression: "pk, #position, #group, #reason, event_type",
+    ExpressionAttributeNames: { ...query.ExpressionAttributeNames, ...names },
+  };
+}
+
+const groupOf = ({ group }: Item): string => group?.S ?? "";
+
 async function planQueries(
   filter: DeadLetterFilter,
   [lowest, highest]: Range,
   table: DeadLetterTable,
-): Promise<QueryCommandInput[]> {
+): Promise<Plan> {
   const conditions = CAUSE_COLUMNS.flatMap((name) => {
     const value = filter[name];
     return value === undefined ? [] : { name, value };
   });
-  function buildTimeQuery(shard: number) {
+  function buildTimeQuery(shard: number): QueryCommandInput {
     const query = DeadLetterEntity.query
       .byTime({ time_shard: timeShard(filter.kind, filter.status, shard) })
       .between({ position: lowest }, { position: highest })
@@ -96,27 +133,68 @@ async function planQueries(
       .between({ position: lowest }, { position: highest });
     return toInput(query, table.tables.TodokeDeadLetters);
   }
-  if (filter.status !== "open") return allShards.map(buildTimeQuery);
-  const counters = (await readCounters(filter.kind, table)).filter((counter) =>
-    matchesCause(counter, filter),
+  if (filter.status !== "open") {
+    const keepMatches = createClosedTypeFilter(filter, table);
+    return { queries: allShards.map(buildTimeQuery), keepMatches };
+  }
+  const counters = await readMatchingCounters(filter, table);
+  const hasType = Boolean(filter.event_type) || needsUnknownTypes(filter);
+  if ((conditions.length > 0 || hasType) && counters.length <= MAX_GROUP_PARTITIONS)
+    return { queries: counters.map(buildGroupQuery), keepMatches: async (entries) => entries };
+  const groups = new Set(counters.map(({ group }) => group));
+  return {
+    queries: [...new Set(counters.map(({ shard }) => shard))].map(buildTimeQuery),
+    keepMatches: async (entries) =>
+      hasType ? entries.filter((entry) => groups.has(groupOf(entry))) : entries,
+  };
+}
+
+/**
+ * A closed group has no counter, and the index lacks the name of an unknown type. So that name is
+ * read from one row of each such group.
+ */
+function createClosedTypeFilter(filter: TypeFilter, table: DeadLetterTable): Plan["keepMatches"] {
+  const typesOfGroups = new Map<string, DeadLetterType>();
+  const lacksName = (entry: Item) =>
+    entry.reason?.S === "unknown_type" && !entry.event_type && !typesOfGroups.has(groupOf(entry));
+  return async (entries) => {
+    let unread = needsUnknownTypes(filter) ? entries.filter(lacksName) : [];
+    while (unread.length > 0) {
+      const samples = new Set(new Map(unread.map((entry) => [groupOf(entry), entry])).values());
+      const rows = await readDeadLetters(Array.from(samples, parseMessageId), table);
+      // An erased row has lost the name, so the next round reads another row of its group.
+      for (const row of rows.values())
+        if (!row.erased_at) typesOfGroups.set(row.group, readDeadLetterType(row));
+      unread = unread.filter((entry) => !samples.has(entry) && lacksName(entry));
+    }
+    return entries.filter((entry) =>
+      matchesType(typesOfGroups.get(groupOf(entry)) ?? { event_type: entry.event_type?.S }, filter),
+    );
+  };
+}
+
+/** Reads the index entry of each row that matches. */
+async function readEntries(filter: DeadLetterFilter, table: DeadLetterTable) {
+  const range = toPositionRange(filter);
+  if (range[0] > range[1]) return [];
+  const { queries, keepMatches } = await planQueries(filter, range, table);
+  const pages = await Promise.all(
+    queries.map((query) => queryAll(withoutSearchText(query), table.dynamodb)),
   );
-  return conditions.length > 0 && counters.length <= MAX_GROUP_PARTITIONS
-    ? counters.map(buildGroupQuery)
-    : [...new Set(counters.map(({ shard }) => shard))].map(buildTimeQuery);
+  return keepMatches(pages.flatMap(({ items }) => items));
 }
 
 export async function countMatches(
   filter: DeadLetterFilter,
   table: DeadLetterTable,
 ): Promise<number> {
-  if (filter.status === "open" && filter.from === undefined && filter.to === undefined) {
-    return sumCounts(
-      (await readCounters(filter.kind, table)).filter((counter) => matchesCause(counter, filter)),
-    );
-  }
+  if (filter.status === "open" && filter.from === undefined && filter.to === undefined)
+    return sumCounts(await readMatchingCounters(filter, table));
+  if (filter.event_type || needsUnknownTypes(filter))
+    return (await readEntries(filter, table)).length;
   const range = toPositionRange(filter);
   if (range[0] > range[1]) return 0;
-  const queries = await planQueries(filter, range, table);
+  const { queries } = await planQueries(filter, range, table);
   return sumCounts(
     await Promise.all(
       queries.map((query) => queryAll({ ...query, Select: "COUNT" }, table.dynamodb)),
@@ -129,14 +207,7 @@ export async function countByGroup(
   filter: DeadLetterFilter,
   table: DeadLetterTable,
 ): Promise<ReadonlyMap<string, number>> {
-  const range = toPositionRange(filter);
-  if (range[0] > range[1]) return new Map();
-  const queries = await planQueries(filter, range, table);
-  const pages = await Promise.all(queries.map((query) => queryAll(query, table.dynamodb)));
-  const byGroup = Map.groupBy(
-    pages.flatMap(({ items }) => items),
-    ({ group }) => group?.S ?? "",
-  );
+  const byGroup = Map.groupBy(await readEntries(filter, table), groupOf);
   return new Map(Array.from(byGroup, ([group, { length }]) => [group, length]));
 }
 
@@ -162,11 +233,11 @@ export async function queryRows(
   if (range[0] > range[1] || !range.every(usableId)) return { rows: [], next_cursor: undefined };
   const positionOf = (item: Item | undefined) => item?.position?.S ?? "";
 
+  const { queries, keepMatches } = await planQueries(filter, range, table);
+
   async function readPartition(query: QueryCommandInput): Promise<Item[]> {
     const buildInput = (isFirstPage: boolean) => ({
-      ...query,
-      ProjectionExpression: "pk, #position",
-      ExpressionAttributeNames: { ...query.ExpressionAttributeNames, "#position": "position" },
+      ...withoutSearchText(query),
       ScanIndexForward: oldestFirst,
       // Two more: the row at the cursor, and one that shows whether there is a next page.
       // DynamoDB applies the limit before the filter, so further requests have none.
@@ -174,20 +245,23 @@ export async function queryRows(
     });
     const items: Item[] = [];
     for await (const page of queryPages(buildInput, table.dynamodb)) {
-      items.push(...page.items.filter((item) => positionOf(item) !== cursor));
+      const entries = page.items.filter((item) => positionOf(item) !== cursor);
+      items.push(...(await keepMatches(entries)));
       if (items.length > limit) break;
     }
     return items;
   }
 
-  const queries = await planQueries(filter, range, table);
   const matches = (await Promise.all(queries.map(readPartition))).flat();
   const ascending = matches.toSorted((a, b) => (positionOf(a) < positionOf(b) ? -1 : 1));
   const page = (oldestFirst ? ascending : ascending.reverse()).slice(0, limit);
   const rows = await readDeadLetters(page.map(parseMessageId), table);
   return {
-    // An index can be a moment behind the rows.
-    rows: [...rows.values()].filter((row) => isListed(row, filter)),
+    // An index can be a moment behind the rows. An erased row no longer changes, and has lost its
+    // unknown type, so it is listed with its group.
+    rows: [...rows.values()].filter((row) =>
+      row.erased_at ? filter.status === "resolved" : isListed(toListing(row), filter),
+    ),
     next_cursor: matches.length > limit ? positionOf(page.at(-1)) : undefined,
   };
 }

@@ -1,5 +1,6 @@
 import type { StoredFacts } from "../base/error-facts.ts";
 import { daysToSeconds, limits } from "../base/limits.ts";
+import { type DeadLetterType, readDeadLetterType } from "./type-filter.ts";
 
 /** An event that cannot be recorded as it is, or a notification that a subscriber did not get. */
 export const deadLetterKinds = ["dead_letter", "undelivered"] as const;
@@ -163,17 +164,20 @@ export const isGuess = (row: IdColumns): boolean =>
 export const hasUnknownType = ({ reason }: Pick<DeadLetterRow, "reason">): boolean =>
   reason === "unknown_type";
 
-/** The columns that decide in which lists a dead letter is. */
-export type Listing = Pick<
-  DeadLetterRow,
-  "status" | "group" | "reason" | "event_type" | "subscriber"
->;
+/** What decides in which lists a dead letter is. */
+export type Listing = Pick<DeadLetterRow, "status" | "group" | "reason" | "subscriber"> &
+  DeadLetterType;
+
+export function toListing(row: DeadLetterRow): Listing {
+  const { status, group, reason, subscriber } = row;
+  return { status, group, reason, subscriber, ...readDeadLetterType(row) };
+}
 
 interface FormerListing {
   /** When the change was written. */
   readonly until: string;
   /** Undefined before the row existed, and for changes that are no longer kept. */
-  readonly was?: Listing | undefined;
+  readonly was?: Omit<Listing, "unknown_type"> | undefined;
 }
 
 const MAX_FORMER_LISTINGS = 6;
@@ -215,7 +219,13 @@ export function withFormer(
 /** @returns undefined if the row did not exist then, or has changed too often since */
 export function listingAt(row: DeadLetterRow, time: string): Listing | undefined {
   const former = row.former?.find(({ until }) => until > time);
-  return former ? former.was : row;
+  const current = toListing(row);
+  if (former === undefined) return current;
+  const { was } = former;
+  if (was?.reason !== "unknown_type" || was.event_type) return was;
+  // The name of an unknown type is not kept in `former`. The message still states the same type,
+  // which may have been registered since.
+  return { ...was, unknown_type: current.event_type ?? current.unknown_type };
 }
 
 /** The body that a redrive sends. */

@@ -188,10 +188,10 @@ function toFailureColumns(failure: FailedMessage) {
   const reason = printable(failure.reason, 100);
   const event_type = failure.eventType && printable(failure.eventType, 200);
   const detail = failure.detail && printable(failure.detail, 2_000);
-  const error = detail && normalizeError(reason, detail);
   const stated = toStoredFacts(failure.facts, detail);
   const { error_facts } = withErrorFacts({ reason, error_facts: stated }, detail);
   const facts: ErrorFacts = error_facts ?? {};
+  const error = detail && normalizeError(reason, detail, facts);
   // The ids of stored groups of crashes are hashes of this text.
   const cause = facts.case === "crashed" ? OLD_CRASHED : (placeOfError(reason, facts) ?? error);
   // The dashboard's card for a group names the sender, so all rows of a group must have the same

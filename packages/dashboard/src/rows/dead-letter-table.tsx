@@ -135,6 +135,7 @@ export function DeadLetterTable(
 function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
   const id = () => props.letter.message_id;
   const name = () => props.letter.event_id ?? id();
+  const type = () => props.letter.event_type ?? props.letter.unknown_type;
   const isSelected = () => props.selected?.has(id()) === true;
   const isGone = () => props.gone?.includes(id()) === true;
   const group = () => props.groups?.find((candidate) => candidate.id === props.letter.group);
@@ -168,8 +169,8 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
         </a>{" "}
         <Guessed of={props.letter} />
       </th>
-      <td class="cell-event_type" title={props.letter.event_type}>
-        {props.letter.event_type ?? t().common.none}
+      <td class="cell-event_type" title={type()}>
+        {type() ?? t().common.none}
       </td>
       <td class="cell-time">
         <Moment at={props.letter.sent_at} />

@@ -11,9 +11,10 @@ export interface ListFilter {
 export function parseListFilter(search: string): ListFilter {
   const params = new URLSearchParams(search);
   // The tab Retrying calls this parameter `type`.
-  const type = (params.get("event_type") ?? params.get("type"))?.trim();
+  const type = params.get("event_type") ?? params.get("type");
   return {
-    event_type: type && type.length <= 200 ? type : undefined,
+    // Not trimmed: a stray space can be why a type is unknown.
+    event_type: type?.trim() && type.length <= 200 ? type : undefined,
     from: parseIsoTime(params.get("from")),
     to: parseIsoTime(params.get("to")),
   };

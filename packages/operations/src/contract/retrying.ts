@@ -97,6 +97,7 @@ export const RetryingQuery = PageQuery.extend({
     .describe("`consumer`, `subscriber:NAME`, or `subscribers` for all subscribers."),
   reason: RetryReason.optional(),
   type: z.string().min(1).max(1_000).optional().describe("An event type."),
+  type_is: z.enum(["missing"]).optional().describe("Only those without `event_type`."),
   from: Time.optional().describe("First attempted then or later."),
   to: Time.optional().describe("First attempted then or earlier."),
   group: z.string().min(1).max(1_000).optional().describe("A message group. For operators."),

@@ -1,6 +1,6 @@
 import { z } from "@hono/zod-openapi";
 import { CountedAt, Instant, IsEstimate, Whole } from "./common.ts";
-import { PublicText } from "./visibility.ts";
+import { markPayload, PayloadText } from "./visibility.ts";
 
 export const TypeFiguresQuery = z.object({
   range: z
@@ -12,9 +12,17 @@ export type TypeFiguresQuery = z.infer<typeof TypeFiguresQuery>;
 
 export const FiguresOfType = z
   .object({
-    event_type: PublicText.optional().describe(
-      "Absent for messages without a defined type, and for events that were counted without theirs.",
-    ),
+    event_type: markPayload(z.string(), ({ is_unknown }) => is_unknown === true)
+      .optional()
+      .describe(
+        "Absent for messages without a type, for `other_unknown_types`, and for events that were counted without their type.",
+      ),
+    is_unknown: z
+      .literal(true)
+      .optional()
+      .describe(
+        "The type is known only from dead letters, and was not registered. Operators get the 20 largest such types, and viewers none.",
+      ),
     recorded: Whole.describe(
       "Since `from`, with or without a notification, and including expired events. " +
         "Ignored, superseded and rolled-back events are not counted.",
@@ -50,6 +58,15 @@ export const TypeFigures = z
     ignored_over_limit: Whole.describe(
       "Ignored events that are in the item without a type, because there were too many types.",
     ),
+    other_unknown_types: z
+      .object({
+        dead_letters: Whole,
+        except_types: PayloadText.optional().describe(
+          "With this and `type_is=unknown`, `/dead-letters/list` has exactly these dead letters.",
+        ),
+      })
+      .optional()
+      .describe("The part of the item without a type whose type is not registered."),
     counted_at: CountedAt,
     scanned: Whole.describe("The rows of counts that were read for this answer."),
     scanned_retrying: Whole.describe("The same for the rows of retrying events."),

@@ -34,7 +34,7 @@ export async function readExamples(
   const rows = [...latest, ...(await read(ids.filter((id) => id !== undefined)))];
   return new Map(
     rows.map((row) => {
-      const example = row.detail && withoutAdvice(row.reason, row.detail);
+      const example = row.detail && withoutAdvice(row.reason, row.detail, row.error_facts);
       return [row.group, { example, ...toEarlierAttempt(row.error_facts) }];
     }),
   );

@@ -6,16 +6,19 @@ import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import { countByGroup, queryRows, readCounters } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { normalizeError } from "@todoke/core/dead-letters/text";
+import { matchesType, readDeadLetterType } from "@todoke/core/dead-letters/type-filter";
 import { listDeploys } from "@todoke/core/ops/deploys";
 import pMap from "p-map";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
+import type { Caller } from "../contract/caller.ts";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import { addTrafficEvidence, withLaterDeploy } from "./evidence.ts";
 import { readExamples } from "./examples.ts";
 import { addRunningJobs } from "./running-jobs.ts";
 import { createSuccessCounter } from "./traffic.ts";
+import { toCallersTypeFilter } from "./type-filter.ts";
 
 const ONGOING_MILLISECONDS = 5 * 60_000;
 
@@ -56,7 +59,8 @@ export async function readGroups(
   const facts = new Map(stored.map((counter) => [counter.group, counter.error_facts]));
   const factsOf = ({ id }: Pick<c.DeadLetterGroup, "id">) => facts.get(id) ?? {};
   const groups = Array.from(byGroup, ([id, counters]): c.DeadLetterGroup => {
-    const { reason, error, event_type, subscriber, first } = findEarliest(counters);
+    const earliest = findEarliest(counters);
+    const { reason, error, subscriber, first } = earliest;
     const { latest } = findLatest(counters);
     return {
       id,
@@ -64,7 +68,7 @@ export async function readGroups(
       reason,
       error,
       ...toErrorFields(factsOf({ id })),
-      event_type,
+      ...readDeadLetterType(earliest),
       subscriber,
       count: sumCounts(counters),
       first_at: first.at,
@@ -98,7 +102,8 @@ export async function readGroups(
     return completed.map((group) => {
       const example = examples.get(group.id);
       if (!example?.example) return group;
-      return { ...group, ...example, error: normalizeError(group.reason, example.example) };
+      const error = normalizeError(group.reason, example.example, factsOf(group));
+      return { ...group, ...example, error };
     });
   }
   return {
@@ -110,10 +115,12 @@ export async function readGroups(
 }
 
 export async function listDeadLetterGroups(
-  { kind, from, to, limit, cursor }: c.DeadLetterGroupQuery,
+  { kind, from, to, limit, cursor, ...conditions }: c.DeadLetterGroupQuery,
+  caller: Caller,
   cache: Cache,
   context: OperationsContext,
 ): Promise<c.DeadLetterGroupPage> {
+  const typeFilter = toCallersTypeFilter(conditions, caller);
   const [{ all: allGroups, show }, inPeriod] = await Promise.all([
     readGroups(kind, cache, context),
     // A group's counters cannot be limited to a period, so with `from` or `to` the rows are
@@ -123,7 +130,7 @@ export async function listDeadLetterGroups(
   const countInPeriod = ({ id, count }: c.DeadLetterGroup) =>
     inPeriod ? (inPeriod.get(id) ?? 0) : count;
   const groups = allGroups
-    .filter((group) => countInPeriod(group) > 0)
+    .filter((group) => countInPeriod(group) > 0 && matchesType(group, typeFilter))
     .toSorted((a, b) => countInPeriod(b) - countInPeriod(a));
   const start = Number(cursor) || 0;
   const end = start + limit;
@@ -133,7 +140,7 @@ export async function listDeadLetterGroups(
       ? shown.map(({ out_of, ...group }) => ({ ...group, count: countInPeriod(group) }))
       : shown,
     total: groups.length,
-    count: groups.reduce((sum, group) => sum + countInPeriod(group), 0),
+    count: allGroups.reduce((sum, group) => sum + countInPeriod(group), 0),
     next_cursor: end < groups.length ? String(end) : undefined,
   };
 }

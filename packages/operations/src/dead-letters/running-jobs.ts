@@ -2,6 +2,7 @@
 // one.
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
+import { type DeadLetterType, matchesType } from "@todoke/core/dead-letters/type-filter";
 import { findJobs, listOpenJobIds, readJobRequest } from "@todoke/core/ops/jobs";
 import pMap from "p-map";
 import type { Cache } from "../base/cache.ts";
@@ -81,16 +82,21 @@ async function readSelection(
   };
 }
 
+/** The group of a type that a deploy has removed shows that type as `event_type` too. */
+const readStoredType = ({ event_type, unknown_type }: c.DeadLetterGroup): DeadLetterType =>
+  unknown_type === undefined ? { event_type } : { unknown_type };
+
 /**
  * Whether the filter can select rows of the group. A missing condition matches, and the two time
  * ranges must overlap.
  */
 function matches(group: c.DeadLetterGroup, filter: c.DeadLetterFilter): boolean {
   const { group: id = group.id, from = group.last_at, to = group.first_at } = filter;
-  const fields = ["reason", "event_type", "subscriber"] as const;
+  const fields = ["reason", "subscriber"] as const;
   return (
     id === group.id &&
     fields.every((name) => filter[name] === undefined || filter[name] === group[name]) &&
+    matchesType(readStoredType(group), filter) &&
     from <= group.last_at &&
     to >= group.first_at
   );

@@ -5,6 +5,7 @@ import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { countMatches, queryRows } from "@todoke/core/dead-letters/queries";
 import { bodyTtl, type DeadLetterRow, isGuess } from "@todoke/core/dead-letters/row";
 import { readMessages } from "@todoke/core/dead-letters/table";
+import { readDeadLetterType } from "@todoke/core/dead-letters/type-filter";
 import { createReadOptions, findReceipts } from "@todoke/core/inbox/reads";
 import { listDeploys } from "@todoke/core/ops/deploys";
 import { findDeployBefore } from "../activity/deploys.ts";
@@ -16,6 +17,7 @@ import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import { computeEventState, readRows } from "../events/events.ts";
 import { wasSentAgain } from "./receipts.ts";
+import { toCallersTypeFilter } from "./type-filter.ts";
 
 interface RecordedEvent {
   readonly state: c.EventState;
@@ -64,6 +66,7 @@ export async function loadDeadLetterViews(
       group,
       reason,
       event_type,
+      unknown_type: readDeadLetterType(row).unknown_type,
       subscriber,
       queued,
       resent: (kind === "undelivered" && wasSentAgain(row)) || undefined,
@@ -106,9 +109,10 @@ function compareWithRecorded(row: DeadLetterRow, event: RecordedEvent): c.DeadLe
 
 export async function listDeadLetters(
   { limit, cursor, kind = "dead_letter", ...conditions }: c.DeadLetterQuery,
+  caller: Caller,
   context: OperationsContext,
 ): Promise<c.DeadLetterPage> {
-  const filter = { ...conditions, kind };
+  const filter = { ...conditions, ...toCallersTypeFilter(conditions, caller), kind };
   const [{ rows, next_cursor }, total] = await Promise.all([
     queryRows(filter, { limit, cursor }, context),
     cursor === undefined ? countMatches(filter, context) : undefined,

@@ -4,7 +4,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { resultColumns } from "@todoke/core/dead-letters/items";
 import { isListed, queryRows } from "@todoke/core/dead-letters/queries";
-import type { DeadLetterRow, JobResult } from "@todoke/core/dead-letters/row";
+import { type DeadLetterRow, type JobResult, toListing } from "@todoke/core/dead-letters/row";
 import {
   addCountedResults,
   findJobResultIds,
@@ -86,7 +86,9 @@ async function searchLists(
     // cause.
     const page = await queryRows({ kind, status, from, to }, { limit: 200, cursor }, context);
     const missed = page.rows
-      .filter((row) => wasSeen(row) && !isListed(row, filter) && !wasTakenBy(job.id, row))
+      .filter(
+        (row) => wasSeen(row) && !isListed(toListing(row), filter) && !wasTakenBy(job.id, row),
+      )
       .map((row) => ({ message_id: row.message_id, row }));
     if (!(await saveNewResults(missed, request, worker))) return false;
     if (missed.length > 0 && (await countMissing(worker)) <= 0) break;

@@ -91,8 +91,11 @@ export async function listRetrying(
   };
   // A usual page without a filter can come from `readRecentRetries`, which is cheaper for a long
   // list, but can be a minute old. Any other request reads all rows.
-  const { reason, type, from, to, group, terms, limit } = filter;
-  if ((reason ?? type ?? from ?? to ?? group ?? terms) === undefined && limit <= USUAL_PAGE_ROWS) {
+  const { reason, type, type_is, from, to, group, terms, limit } = filter;
+  if (
+    (reason ?? type ?? type_is ?? from ?? to ?? group ?? terms) === undefined &&
+    limit <= USUAL_PAGE_ROWS
+  ) {
     const { page, isMostlyFinished } = await readPage(readRecentRetries);
     // Events that have finished since that read are left out, and the oldest often finish first. A
     // long list must not look empty because of that.
@@ -172,7 +175,7 @@ function findMatches(
 const isClearlyMore = (inFlight: number, listed: number): boolean => inFlight > 1.1 * listed + 50;
 
 function createMatcher(
-  { reason, type, from, to, group, terms }: Partial<RetryingFilter>,
+  { reason, type, type_is, from, to, group, terms }: Partial<RetryingFilter>,
   caller: Caller,
 ): (row: RetryRow) => boolean {
   const foldedTerms = terms?.map(foldText);
@@ -187,6 +190,7 @@ function createMatcher(
   return (row) =>
     (reason === undefined || row.reason === reason) &&
     (type === undefined || row.event_type === type) &&
+    (type_is === undefined || !row.event_type) &&
     (from === undefined || row.first_at >= from) &&
     (to === undefined || row.first_at <= to) &&
     (group === undefined || row.message_group_id === group) &&

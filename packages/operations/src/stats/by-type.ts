@@ -2,9 +2,8 @@
 // read, so the figures agree with those lists.
 import { isoTime } from "@todoke/core/base/time";
 import { readCounters } from "@todoke/core/dead-letters/queries";
-import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { STEPS, toCounterPeriod } from "@todoke/core/telemetry/periods";
-import { addTo, type Sums } from "@todoke/core/telemetry/tally";
+import { addTo } from "@todoke/core/telemetry/tally";
 import {
   addToType,
   type ByType,
@@ -14,6 +13,7 @@ import {
 import pMap from "p-map";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
+import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { findOldestReadTime } from "../retrying/counted-at.ts";
 import { listSubscriberReaders, type Reader } from "../retrying/readers.ts";
@@ -21,6 +21,7 @@ import { readRecentRetries } from "../retrying/recent.ts";
 import { readCounterRows } from "./counter-rows.ts";
 import { sumIgnored } from "./ignored-counts.ts";
 import { pickLatestPerType, readKnownTypes } from "./known-types.ts";
+import { sumByEventType, sumDeadLetters } from "./open-by-type.ts";
 import { countStoredRows } from "./stored-rows.ts";
 
 const RANGES = {
@@ -46,30 +47,37 @@ const MOST_TYPES = 2_000;
  */
 export async function readTypeFigures(
   { range }: c.TypeFiguresQuery,
+  caller: Caller,
   cache: Cache,
   context: OperationsContext,
 ): Promise<c.TypeFigures> {
-  const [counted, deadLetters, undelivered, retrying] = await Promise.all([
+  const [counted, deadLetterCounters, undeliveredCounters, retrying] = await Promise.all([
     readCounted(range, cache, context),
-    countOpen("dead_letter", context),
-    countOpen("undelivered", context),
+    readCounters("dead_letter", context),
+    readCounters("undelivered", context),
     countRetrying(cache, context),
   ]);
   const ignored = sumIgnored(counted.inRange, (name) => counted.lasts.has(name));
+  const undelivered = sumByEventType(undeliveredCounters);
+  const otherFigures = [counted.types, counted.lasts, ignored.all, undelivered, retrying.types];
+  const deadLetters = sumDeadLetters(
+    deadLetterCounters,
+    (name) => otherFigures.some((byType) => byType.has(name)),
+    hasRole(caller, "operator"),
+  );
   const names = new Set(
-    [counted.types, counted.lasts, ignored.all, deadLetters, undelivered, retrying.types].flatMap(
-      (byType) => [...byType.keys()],
-    ),
+    [...otherFigures, deadLetters.types].flatMap((byType) => [...byType.keys()]),
   );
   const items = [...names].map((name): c.FiguresOfType => {
     const last = counted.lasts.get(name);
     return {
       event_type: name === NO_TYPE ? undefined : name,
+      is_unknown: deadLetters.added.has(name) || undefined,
       recorded: counted.types.get(name)?.recorded ?? 0,
       duplicates: counted.types.get(name)?.duplicates ?? 0,
       ignored: ignored.all.get(name) ?? 0,
       ignored_by_wildcard: ignored.byWildcard.get(name) ?? 0,
-      dead_letters: deadLetters.get(name) ?? 0,
+      dead_letters: deadLetters.types.get(name) ?? 0,
       retrying: retrying.types.get(name) ?? 0,
       undelivered: undelivered.get(name) ?? 0,
       last_recorded_at: last && isoTime(last.at),
@@ -87,7 +95,8 @@ export async function readTypeFigures(
     gaps,
     is_estimate: counted.isEstimate || undefined,
     ignored_over_limit: ignored.overLimit,
-    scanned: counted.scanned,
+    other_unknown_types: deadLetters.others,
+    scanned: counted.scanned + deadLetterCounters.length + undeliveredCounters.length,
     scanned_retrying: retrying.scanned,
     counted_at: retrying.countedAt,
   };
@@ -203,14 +212,6 @@ function withUncounted(counted: ByType, stored: ByType): ByType {
     else types.delete(NO_TYPE);
   }
   return types;
-}
-
-async function countOpen(kind: DeadLetterKind, context: OperationsContext): Promise<Sums> {
-  const counters = await readCounters(kind, context);
-  return addTo(
-    new Map(),
-    counters.map(({ event_type = NO_TYPE, count }) => [event_type, count]),
-  );
 }
 
 async function countRetrying(cache: Cache, context: OperationsContext) {

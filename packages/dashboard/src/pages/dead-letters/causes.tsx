@@ -23,10 +23,11 @@ const GROUPS_PER_STEP = 10;
 export const formatGroupTitle = ({
   subscriber,
   event_type,
+  unknown_type,
   reason,
   error_case,
 }: DeadLetterGroup): string =>
-  [subscriber, event_type, describeReason(reason, error_case)].filter(Boolean).join(" · ");
+  [subscriber, event_type ?? unknown_type, describeReason(reason, error_case)].filter(Boolean).join(" · ");
 
 /** The open dead letters, grouped by type and error. */
 export function Causes(props: {

@@ -13,6 +13,7 @@ import { Table } from "../../components/table.tsx";
 import { Segments } from "../../forms/fields.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { moment, number, t } from "../../text/text.ts";
+import { toRowKey, toTypeRows } from "./rows.ts";
 import { TypeRow } from "./type-row.tsx";
 
 const RANGES = ["hour", "day", "week"] as const;
@@ -42,6 +43,7 @@ const csvColumns = [
   "last_is_rough",
   "ignored",
   "ignored_by_wildcard",
+  "type_is",
 ] as const;
 
 /** Rows of retrying events are small, so ten cost as much as one row of the counters. */
@@ -68,7 +70,7 @@ export function TypesPage(): JSX.Element {
           <ExportButton
             name="types"
             columns={csvColumns}
-            load={(_, signal) => fetchFigures(range(), signal)}
+            load={async (_, signal) => ({ items: toTypeRows(await fetchFigures(range(), signal)) })}
           />
         }
       />
@@ -134,14 +136,16 @@ function RangeFigures(props: { range: Range; order: Order }): JSX.Element {
 
 function TypeTable(props: { figures: TypeFigures; order: Order }): JSX.Element {
   const words = () => t().types;
-  const byName = createMemo(() => new Map(props.figures.items.map((row) => [row.event_type, row])));
+  const byName = createMemo(
+    () => new Map(toTypeRows(props.figures).map((row) => [toRowKey(row), row])),
+  );
   const listed = createMemo(() => JSON.stringify([...byName().keys()]));
   // A changed figure does not move a row while the user reads.
   const names = createMemo(() => {
     const rank = ranks[props.order];
     listed();
     return untrack(() =>
-      props.figures.items.toSorted((a, b) => rank(a) - rank(b)).map(({ event_type }) => event_type),
+      [...byName().values()].toSorted((a, b) => rank(a) - rank(b)).map(toRowKey),
     );
   });
   const columns = () => {

@@ -12,11 +12,14 @@ export const words = {
     silent: "Quiet",
     rough: "About",
     untyped: "Type not known",
+    unknown: "Not registered",
+    allUnknown: "Unregistered types",
+    otherUnknown: "Other unregistered types",
+    filter: "Types",
     nothing: "No event types yet",
     since: (from: string) => `Since ${from}, and all open failures`,
     estimates:
       "These counts are an estimate, for example because of a crash or an upgrade in this range.",
-    allTypes: "Its links show all types.",
     gaps: {
       range: "This range has too many counters. Only its latest part is counted.",
       last_recorded:

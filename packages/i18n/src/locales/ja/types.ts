@@ -14,10 +14,13 @@ export const words: typeof english.words = {
     silent: "期間内の記録なし",
     rough: "およそ",
     untyped: "種別不明",
+    unknown: "未登録",
+    allUnknown: "未登録の種別",
+    otherUnknown: "その他の未登録の種別",
+    filter: "種別の区分",
     nothing: "イベント種別はまだありません",
     since: (from) => `${from} 以降の件数と、未解決のすべての失敗`,
     estimates: "この期間のクラッシュやアップグレードなどにより、件数は概算です。",
-    allTypes: "リンク先にはすべての種別が表示されます。",
     gaps: {
       range: "この期間はカウンターが多すぎるため、直近の部分だけを集計しています。",
       last_recorded:
