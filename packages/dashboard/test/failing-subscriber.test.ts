@@ -22,13 +22,22 @@ test("the Sandbox makes a subscriber fail, until its notification is undelivered
   await expect
     .poll(async () => (await act("GET", "/retrying")).items)
     .toMatchObject([{ event_id: "A", reader: "subscriber:Mailer", error }]);
+  const [{ first_at }] = (await act("GET", "/retrying")).items;
   const undelivered = async () => (await act("GET", "/dead-letters/list?kind=undelivered")).items;
   await expect
     .poll(undelivered, { timeout: 60_000, interval: 500 })
-    .toMatchObject([{ event_id: "A", subscriber: "Mailer", detail: error }]);
+    .toMatchObject([
+      { event_id: "A", subscriber: "Mailer", detail: error, first_failed_at: first_at },
+    ]);
   expect(performance.now() - startedAt).toBeLessThan(60_000);
   const list = await open("/subscribers");
   await says(list.getByRole("main"), /Mailer .*Retrying 0 Undelivered 1/);
+  await list.goto("/dead-letters?kind=undelivered");
+  const time = new Date(first_at).toLocaleTimeString("en-GB", { timeZone: "Asia/Tokyo" });
+  await says(
+    list.getByRole("main"),
+    new RegExp(`Since ${time}.* Listed .*First failed at ${time}`),
+  );
 
   await page.getByRole("button", { name: "Clear all faults" }).click();
   await updatesTo(page.getByLabel("Failing subscriber").locator("option:checked"), /off/i);

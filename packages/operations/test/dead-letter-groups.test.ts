@@ -2,7 +2,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { buildFailure, putRows } from "@todoke/testing/fill";
+import { buildFailure, buildRetry, putRetries, putRows } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 
@@ -153,6 +153,22 @@ test("a group's example is the real error of an open dead letter, and only for o
   expect([after.includes("Sato"), after.includes("Ito")]).toEqual([true, false]);
   const items = await world.rows.all("TodokeDeadLetters");
   expect(JSON.stringify(items.filter((item) => "count" in item))).not.toMatch(/Sato|Ito/);
+});
+
+test("a message that SQS has moved has the time of its first failure, if a retry row has it", async () => {
+  const { time, groups } = startDay();
+  await groups(0);
+  const { url } = world.messaging.events;
+  const { MessageId: message_id = "" } = await world.put(url, '{"id":"retried"}');
+  await world.put(url, '{"id":"crashed"}');
+  const retry = buildRetry("retried", { message_id }, { at: Date.parse(time(0)) });
+  await putRetries(world.direct, [retry]);
+  await world.useUpReceives();
+  await groups(720);
+  await world.runImport();
+  const times = (await world.list()).map((one) => [one.event_id, one.first_failed_at]);
+  expect(Object.fromEntries(times)).toEqual({ retried: time(0), crashed: undefined });
+  expect(await groups(721)).toMatchObject([{ count: 2, first_failed_at: time(0) }]);
 });
 
 test("with a period, a group counts the same dead letters as the list", async () => {

@@ -126,9 +126,11 @@ export interface DeadLetterRow {
   readonly last_message_id: string;
   readonly message_group_id?: string | undefined;
 
-  /** The times of the first and of the latest failure. */
+  /** When the message first became a dead letter or undelivered, and when it last did. */
   readonly sent_at: string;
   readonly failed_at: string;
+  /** Of a message that SQS has given up on: its first failed attempt, if a retry row had it. */
+  readonly first_failed_at?: string | undefined;
   readonly closed_at?: string | undefined;
   /** An admin has deleted its bodies and all other content. It is `resolved`. */
   readonly erased_at?: string | undefined;

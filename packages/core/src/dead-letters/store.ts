@@ -33,6 +33,8 @@ export interface FailedMessage {
   readonly receiveCount: number;
   /** Epoch milliseconds. */
   readonly at: number;
+  /** ISO 8601. The first failed attempt, if it was before `at` and is known. */
+  readonly firstFailedAt?: string | undefined;
   readonly detail?: string | undefined;
   /** The facts of `detail`. A queued copy can have only the text. */
   readonly facts?: ErrorFacts | undefined;
@@ -157,6 +159,7 @@ function createRow(failure: FailedMessage, index: number, shard: number) {
     source_message_id: failure.sourceMessageId,
     message_group_id: failure.messageGroupId,
     sent_at: columns.failed_at,
+    first_failed_at: failure.firstFailedAt,
     original: stored,
     ...searchColumns(message.body, idColumns),
     history: [toHistoryEntry(columns, failure)],

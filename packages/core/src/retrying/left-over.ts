@@ -67,10 +67,12 @@ export async function deleteExpiredRetry(
 interface LastError extends Pick<RetryColumns, "error" | "error_facts"> {
   /** Only in a {@link toFailureNoteRow}. */
   readonly queue_arn?: string;
+  /** Only in a retry row. */
+  readonly first_at?: string;
 }
 
 /**
- * Where a subscriber has stored the last error of a message: its retry row, or a failure note
+ * Where a function has stored the last error of a message: its retry row, or a failure note
  * ({@link toFailureNoteRow}).
  */
 export type LastErrorRow = OpsRow<LastError>;

@@ -121,8 +121,7 @@ export function DeadLetterTable(
 ): JSX.Element {
   const columns = () => {
     const { state, event_id, event_type, ttl } = t().events.columns;
-    const { firstFailed, cause } = t().deadLetters;
-    const time = props.letters.some(isMissed) ? t().missed.failedOrFound : firstFailed;
+    const { listed: time, cause } = t().deadLetters;
     return { state, event_id, event_type, time, ttl, reason: cause };
   };
   return (
@@ -196,6 +195,9 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
         </Show>
         <Show when={isMissed(props.letter) && props.letter.recorded_at}>
           {(at) => <p>{t().missed.recordedAt(moment(at()))}</p>}
+        </Show>
+        <Show when={props.letter.first_failed_at}>
+          {(at) => <p>{t().deadLetters.firstFailedAt(moment(at()))}</p>}
         </Show>
         <Show when={!isErrorShown() && !isMissed(props.letter)}>
           <p class="mono">{props.letter.detail}</p>

@@ -26,6 +26,21 @@ export const isMissed = ({ reason }: { readonly reason?: string | undefined }): 
 export const lacksNotification = ({ error_case }: Pick<Advised, "error_case">): boolean =>
   error_case === "rerun_expired";
 
+/** SQS gives up on a message with these reasons, after retries that can take half a day. */
+const MOVED_BY_SQS: readonly string[] = ["too_many_receives", "subscriber_failed"];
+
+/** The earliest time at which the group is known to have failed. */
+export const findGroupStart = ({ first_at, first_failed_at = first_at }: DeadLetterGroup): string =>
+  first_failed_at < first_at ? first_failed_at : first_at;
+
+/** Says since when the group fails. If only the end of its retries is known, it says that instead. */
+export function describeGroupStart(group: DeadLetterGroup, { t, moment }: Format): string {
+  const time = moment(findGroupStart(group));
+  return group.first_failed_at === undefined && MOVED_BY_SQS.includes(group.reason)
+    ? t().deadLetters.listedSince(time)
+    : t().overview.cards.since(time);
+}
+
 /** @returns undefined for a reason that this version does not know */
 export function findReasonTexts({ reason, error_case }: Advised, { t }: Format) {
   const { reasons, undeliveredReasons, cases } = t().deadLetters;

@@ -19,7 +19,7 @@ export const ChainEvent = z
       .describe(
         "`unknown`: it is still in the queue, was ignored, or belongs to another component.",
       ),
-    at: Instant.optional().describe("When it was recorded, or first failed."),
+    at: Instant.optional().describe("When it was recorded, or became a dead letter."),
     subscriber: PublicText.optional().describe("The subscriber that sent it, if that is known."),
     sent_to: z
       .object({

@@ -2,7 +2,7 @@
 // subscriber or sender, reason, and error. If the place that threw the error is known, it counts
 // instead of the text. A group's figures come from stored counters, one in each shard.
 import { sumCounts } from "@todoke/core/base/sum";
-import type { GroupCounter } from "@todoke/core/dead-letters/items";
+import { findFirstFailure, type GroupCounter } from "@todoke/core/dead-letters/items";
 import { countByGroup, queryRows, readCounters } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { normalizeError } from "@todoke/core/dead-letters/text";
@@ -72,6 +72,7 @@ export async function readGroups(
       subscriber,
       count: sumCounts(counters),
       first_at: first.at,
+      first_failed_at: findFirstFailure(counters),
       first_version: first.version,
       last_at: latest.at,
       latest_message_id: latest.message_id,

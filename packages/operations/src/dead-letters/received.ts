@@ -171,7 +171,10 @@ export async function readDeadLetterMessages(
   messages: readonly Message[],
   context: OperationsContext,
 ): Promise<OwnMessage[]> {
-  const rows = await readLabelledRows(messages, context);
+  const [rows, firstAttempts] = await Promise.all([
+    readLabelledRows(messages, context),
+    readFirstAttempts(messages, context),
+  ]);
   return messages.flatMap((message): OwnMessage[] => {
     const label = parseLabel(message);
     const common = toCommonFields(message);
@@ -193,6 +196,7 @@ export async function readDeadLetterMessages(
       ...(rowFrom === "label" && { id: label?.message_id ?? rowOfBody.id }),
       ...(sourceFrom === "label" && label && { sourceMessageId: label.source_message_id }),
       at: estimateArrival(message, isMoved, context),
+      firstFailedAt: firstAttempts.get(message),
       kind: "dead_letter",
       reason: (!isMoved && reason?.stringValue) || ("too_many_receives" satisfies KnownReason),
       detail: isMoved ? undefined : detail?.stringValue,
@@ -203,6 +207,20 @@ export async function readDeadLetterMessages(
     };
     return [{ message, failure, isCopy, isMoved }];
   });
+}
+
+/**
+ * When the consumer first failed on each message that SQS has moved here. A consumer that crashes
+ * stores no retry row, and a message with several events has its rows under other ids.
+ */
+async function readFirstAttempts(messages: readonly Message[], context: OperationsContext) {
+  // The consumer's own copies have a label, and are most of the queue.
+  const moved = messages.filter(
+    (message) => message.Attributes?.DeadLetterQueueSourceArn ?? parseLabel(message) === undefined,
+  );
+  const retryRows = moved.map(({ MessageId = "" }) => toRetryRow("consumer", MessageId));
+  const stored = await findLastErrors(retryRows, context);
+  return new Map(moved.map((message, index) => [message, stored[index]?.first_at]));
 }
 
 /** Lambda adds these to an event that it has given up. SNS adds nothing. */
@@ -278,6 +296,7 @@ export async function readUndeliveredMessages(
       eventId: notification?.eventId,
       eventType: notification?.eventType,
       at: estimateArrival(message, isMoved, context),
+      firstFailedAt: attempt?.firstAt,
     };
     // The facts must describe the error in `detail`. They come from the label of a subscriber that
     // gave up, or from the last attempt. If they name no `case`, the error's class and location are
@@ -298,6 +317,7 @@ interface LastAttempt {
   readonly queueArn: string | undefined;
   readonly error: string | undefined;
   readonly facts: ErrorFacts | undefined;
+  readonly firstAt: string | undefined;
 }
 
 /** SQS keeps the id when it moves a message, so the subscriber's retry row has its last error. */
@@ -329,7 +349,8 @@ async function readLastAttempts(
     if (stored === undefined) continue;
     const own = { error: stored.error, facts: stored.error_facts };
     const { error, facts } = own.error === undefined ? (attempts.get(message) ?? own) : own;
-    attempts.set(message, { row, queueArn: queueArn ?? stored.queue_arn, error, facts });
+    const firstAt = stored.first_at;
+    attempts.set(message, { row, queueArn: queueArn ?? stored.queue_arn, error, facts, firstAt });
   }
   return attempts;
 }

@@ -71,6 +71,7 @@ export async function loadDeadLetterViews(
       queued,
       resent: (kind === "undelivered" && wasSentAgain(row)) || undefined,
       recorded_at: isOfEvent ? event?.recorded_at : undefined,
+      first_failed_at: row.first_failed_at,
       sent_at,
       failed_at,
       closed_at,

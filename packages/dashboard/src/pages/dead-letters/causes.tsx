@@ -1,5 +1,5 @@
 import type { JSX } from "@solidjs/web";
-import { describeGroupStanding, isMissed, lacksNotification } from "@todoke/i18n/format/reasons";
+import { describeGroupStanding, describeGroupStart, isMissed, lacksNotification } from "@todoke/i18n/format/reasons";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { createSignal, For, Show } from "solid-js";
 import { Panel } from "../../components/panel.tsx";
@@ -107,10 +107,8 @@ function Group(props: {
               {standing().text}
             </Pill>
             <span>
-              {words().since(
-                moment(props.group.first_at),
-                props.group.deployed_at && moment(props.group.deployed_at),
-              )}
+              {describeGroupStart(props.group, format)}
+              {props.group.deployed_at && words().afterDeploy(moment(props.group.deployed_at))}
             </span>
           </Show>
           <a href={deadLetterPath(props.group.latest_message_id)}>

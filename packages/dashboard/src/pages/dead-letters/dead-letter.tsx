@@ -234,6 +234,11 @@ function Failure(props: { of: DeadLetterDetail }): JSX.Element {
             <Moment at={props.of.recorded_at} />
           </Fact>
         </Show>
+        <Show when={props.of.first_failed_at}>
+          <Fact name={words().firstFailed}>
+            <Moment at={props.of.first_failed_at} />
+          </Fact>
+        </Show>
         <Fields of={props.of} names={["event_type", "subscriber"]} />
       </Facts>
     </Panel>

@@ -5,6 +5,7 @@ import { describeEarlierAttemptOfAny } from "../earlier-attempt.ts";
 import type { Format } from "../format.ts";
 import {
   buildReasonAdvice,
+  describeGroupStart,
   findReasonTexts,
   formatReasonTitle,
   hasOwnText,
@@ -81,7 +82,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   // The card leaves out the error of a crash, because its title already names the crash.
   const error = isCrash || isEmpty ? undefined : text;
   const isCauseStated = isCrash || (error && !hasOwnText(reason));
-  const sinceNote = cards.since(moment(group.first_at));
+  const sinceNote = describeGroupStart(group, format);
   // Sending again is not enough if a deploy has removed the handler, or if the notification has
   // expired. Such a group gets the button of dead letters, which does not offer it.
   const needsOtherStep = reason === "handler_removed" || lacksNotification(group);

@@ -299,6 +299,9 @@ export const words = {
     status: "Status",
     cause: "Cause",
     firstFailed: "First failed",
+    firstFailedAt: (time: string) => `First failed at ${time}`,
+    listed: "Listed",
+    listedSince: (time: string) => `Listed since ${time}`,
     causes: "Causes",
     otherwise: " If that is not the cause: ",
     oneGroup: "One group",
@@ -309,8 +312,7 @@ export const words = {
     redriveNow: (deploy: string) =>
       `No failure since the deploy of ${deploy}. If it has the fix, redrive.`,
     outOf: (count: string, total: string) => `${count} of ${total}`,
-    since: (time: string, deploy?: string) =>
-      `Since ${time}${deploy ? `, after the deploy at ${deploy}` : ""}`,
+    afterDeploy: (deploy: string) => `, after the deploy at ${deploy}`,
     latest: (time: string) => `Latest: ${time}`,
     standings: {
       erased: "Erased",

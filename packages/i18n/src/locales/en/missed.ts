@@ -67,7 +67,6 @@ export const words = {
     found: "Found",
     foundAt: (at: string) => `Found at ${at}`,
     lastFound: (when: string) => `Last found: ${when}`,
-    failedOrFound: "Failed or found",
     inTimeline: "It was missed earlier, and found at this time. ",
   },
 };

@@ -267,6 +267,9 @@ export const words: typeof english = {
     status: "状態",
     cause: "原因",
     firstFailed: "初回の失敗",
+    firstFailedAt: (time) => `初回の失敗：${time}`,
+    listed: "一覧への追加",
+    listedSince: (time) => `一覧への追加は ${time} から`,
     causes: "原因別",
     otherwise: "これが原因でない場合：",
     oneGroup: "選択したグループ",
@@ -277,7 +280,7 @@ export const words: typeof english = {
     redriveNow: (deploy) =>
       `${deploy} のデプロイ以降、失敗していません。修正済みであれば再処理してください。`,
     outOf: (count, total) => `${total} 件中 ${count} 件`,
-    since: (time, deploy) => `${time} から${deploy ? `（${deploy} のデプロイ後）` : ""}`,
+    afterDeploy: (deploy) => `（${deploy} のデプロイ後）`,
     latest: (time) => `最新：${time}`,
     standings: {
       erased: "消去済み",

@@ -64,7 +64,6 @@ export const words: typeof english = {
     found: "検出",
     foundAt: (at) => `検出：${at}`,
     lastFound: (when) => `最新の検出：${when}`,
-    failedOrFound: "失敗・検出",
     inTimeline: "この時刻に取りこぼしを検出しました。",
   },
 };
