@@ -49,7 +49,7 @@ test("order 10100 sent again with other data: another version was sent, this one
   await says(page.getByRole("main"), /must keep their ids.*identity:/);
 });
 
-test("groups show a real error and its share, give each advice once, and notice a fix", async () => {
+test("groups show a real error and the successes beside it, give each advice once, and notice a fix", async () => {
   const broken = (id: string, note: string) =>
     JSON.stringify(buildProbeBody({ id, note, breaks: "notify" }));
   await send([order("good-1"), order("good-2"), order("good-3")]);
@@ -62,7 +62,11 @@ test("groups show a real error and its share, give each advice once, and notice 
     causes,
     /4 in total.*failed on it 2 .*cannot do \S+ \(at \S+domain\.ts:\d+\).*Fix it, deploy/,
   );
-  await updatesTo(causes, /fit the schema 1 of 5 lines: Too small: expected array to have >=1/);
+  await says(causes, /fit the schema 1 lines: Too small: expected array to have >=1/);
+  await updatesTo(
+    causes,
+    /Since \S+ [0-3] of this type succeeded from [\d:]+00 to [\d:]+00 Latest/,
+  );
   expect((await textOf(causes)).match(/Fix the schema/g)).toHaveLength(1);
 
   const at = new Date().toISOString();

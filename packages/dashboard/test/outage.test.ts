@@ -212,7 +212,7 @@ test("a notify() that throws for a third of the orders is one problem, with its 
   await send([JSON.stringify({ type: "ping", data: {} })]);
   await sendOrders(30);
   const page = await open("/");
-  await updatesTo(verdict(page), /^Action needed\. 10 of \d+ order\.placed events failed$/);
+  await updatesTo(verdict(page), /^Action needed\. 10 order\.placed events failed$/);
   await updatesTo(problems(page), /notify\(\).*TypeError.*Dead letters.*Began after the deploy of/);
   expect(await problems(page).getByRole("listitem").count()).toBe(1);
   await updatesTo(page.getByRole("region", { name: "Recorded and sent" }), /Dead letters 10/);

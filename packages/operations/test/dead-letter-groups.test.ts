@@ -107,6 +107,17 @@ test("groups of one type and one moment have the same total", async () => {
   expect((await groups(30)).map(({ out_of }) => out_of)).toEqual([53, 53]);
 });
 
+test("the successes beside a group stay the same when another group of its type grows", async () => {
+  const { time, fail, succeed, groups } = startDay();
+  await succeed(8, 68);
+  await succeed(10, 43);
+  await fail(10, SCHEMA);
+  const succeeded = { count: 43, from: time(10), to: time(11) };
+  expect(await groups(30)).toMatchObject([{ out_of: 112, succeeded }]);
+  await fail(10, ...Array.from({ length: 5 }, () => thrown()));
+  expect((await groups(31))[1]).toMatchObject({ count: 1, out_of: 49, succeeded });
+});
+
 test("out_of includes the type's other failures, and is unknown while SNS is down", async () => {
   const { fail, succeed, groups } = startDay();
   await fail(0, thrown(), thrown(), SCHEMA);

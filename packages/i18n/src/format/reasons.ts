@@ -30,8 +30,10 @@ export const lacksNotification = ({ error_case }: Pick<Advised, "error_case">): 
 const MOVED_BY_SQS: readonly string[] = ["too_many_receives", "subscriber_failed"];
 
 /** The earliest time at which the group is known to have failed. */
-export const findGroupStart = ({ first_at, first_failed_at = first_at }: DeadLetterGroup): string =>
-  first_failed_at < first_at ? first_failed_at : first_at;
+export const findGroupStart = ({
+  first_at,
+  first_failed_at = first_at,
+}: DeadLetterGroup): string => (first_failed_at < first_at ? first_failed_at : first_at);
 
 /** Says since when the group fails. If only the end of its retries is known, it says that instead. */
 export function describeGroupStart(group: DeadLetterGroup, { t, moment }: Format): string {
@@ -40,6 +42,18 @@ export function describeGroupStart(group: DeadLetterGroup, { t, moment }: Format
     ? t().deadLetters.listedSince(time)
     : t().overview.cards.since(time);
 }
+
+/** Shows whether all events of the type fail, or only a few. Undefined if that is not known. */
+export const describeSuccesses = (
+  { succeeded }: DeadLetterGroup,
+  { t, number, moment }: Format,
+): string | undefined =>
+  succeeded &&
+  t().deadLetters.succeededMeanwhile(
+    number(succeeded.count),
+    moment(succeeded.from),
+    moment(succeeded.to),
+  );
 
 /** @returns undefined for a reason that this version does not know */
 export function findReasonTexts({ reason, error_case }: Advised, { t }: Format) {

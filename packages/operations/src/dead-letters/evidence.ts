@@ -1,25 +1,25 @@
 import { DAY_MILLISECONDS, MINUTE_MILLISECONDS } from "@todoke/core/base/durations";
 import type { ErrorFacts } from "@todoke/core/base/error-facts";
 import { codeReasons, deployReasons } from "@todoke/core/base/reasons";
+import { isoTime } from "@todoke/core/base/time";
 import { placeOfError } from "@todoke/core/dead-letters/text";
 import { findDeployBefore, ROLLOUT_MILLISECONDS } from "../activity/deploys.ts";
 import type * as c from "../contract.ts";
-import type { CountSuccesses, Span } from "./traffic.ts";
+import type { Span, SuccessCounter } from "./traffic.ts";
 
 // Compares a group of dead letters with the consumer's deploys and with the successful events of
 // its type. That shows which deploy probably caused the failures, whether a later one may have
 // fixed them, and what share of the events fails. The results are the group's `deployed_at`,
-// `quiet_since_deploy_at` and `out_of`.
+// `quiet_since_deploy_at`, `succeeded` and `out_of`.
 
 type Group = c.DeadLetterGroup;
 
-export interface Surroundings {
+export interface Surroundings extends SuccessCounter {
   /** All open groups, with their errors as stored. */
   readonly groups: readonly Group[];
   readonly factsOf: (group: Pick<Group, "id">) => ErrorFacts;
   /** Newest first. */
   readonly deploys: readonly c.Deploy[];
-  readonly countSuccesses: CountSuccesses;
   readonly now: number;
 }
 
@@ -82,7 +82,7 @@ export const withLaterDeploy = (group: Group, surroundings: Surroundings): Group
   withQuietSince(group, findDeployAfter(toSpan(group).to, group, surroundings));
 
 /**
- * Adds what needs the counters: `out_of` and `deployed_at`. It also adds `quiet_since_deploy_at`
+ * Adds what needs the counters: `succeeded`, `out_of` and `deployed_at`. It also adds `quiet_since_deploy_at`
  * for a fix that took seconds to roll out.
  */
 export async function addTrafficEvidence(
@@ -93,13 +93,13 @@ export async function addTrafficEvidence(
   const group = { ...stored, event_type };
   // Every event of an unknown type fails, so a share means nothing. Any successes of that type were
   // those of older code, which still knew it.
-  const out_of =
-    group.reason === "unknown_type" ? undefined : await countHandled(group, surroundings);
+  const { out_of, succeeded } =
+    group.reason === "unknown_type" ? {} : await countHandled(group, surroundings);
   const [deployed_at, quietSince] = await Promise.all([
     findLikelyDeploy({ ...group, out_of }, surroundings),
     group.quiet_since_deploy_at ?? findRolledOutFix(group, surroundings),
   ]);
-  return withQuietSince({ ...group, out_of, deployed_at }, quietSince);
+  return withQuietSince({ ...group, out_of, succeeded, deployed_at }, quietSince);
 }
 
 /**
@@ -118,10 +118,16 @@ async function findRemovedType(group: Group, { factsOf, countSuccesses }: Surrou
     : undefined;
 }
 
-/** Estimates `out_of`: the successes and the failures of the group's type, around the group's time. */
-async function countHandled(group: Group, { groups, countSuccesses }: Surroundings) {
+/**
+ * Estimates `out_of`: the successes and the failures of the group's type, around the group's time.
+ * It changes with the other groups, so people are shown `succeeded`, which does not.
+ */
+async function countHandled(
+  group: Group,
+  { groups, countSuccesses, countPart }: Surroundings,
+): Promise<Pick<Group, "out_of" | "succeeded">> {
   const { event_type } = group;
-  if (event_type === undefined) return undefined;
+  if (event_type === undefined) return {};
   const spanWithMargin = (margin: number) => ({
     from: toSpan(group).from - margin,
     to: toSpan(group).to + margin,
@@ -136,8 +142,12 @@ async function countHandled(group: Group, { groups, countSuccesses }: Surroundin
     MARGIN_MILLISECONDS / countFailures(spanWithMargin(MARGIN_MILLISECONDS)),
   );
   const successes = await countSuccesses(event_type, span, "outer");
-  if (successes === undefined) return undefined;
-  return Math.round(successes + countFailures(span));
+  if (successes === undefined) return {};
+  const part = await countPart(event_type, toSpan(group), span);
+  return {
+    out_of: Math.round(successes + countFailures(span)),
+    succeeded: part && { count: part.count, from: isoTime(part.from), to: isoTime(part.to) },
+  };
 }
 
 /** The share of `part` that lies within `whole`, from 0 to 1. */

@@ -87,7 +87,7 @@ export async function readGroups(
     factsOf,
     deploys,
     now,
-    countSuccesses: createSuccessCounter(cache, context),
+    ...createSuccessCounter(cache, context),
   };
 
   async function show(shown: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]> {
@@ -138,7 +138,7 @@ export async function listDeadLetterGroups(
   const shown = await show(groups.slice(start, end));
   return {
     items: inPeriod
-      ? shown.map(({ out_of, ...group }) => ({ ...group, count: countInPeriod(group) }))
+      ? shown.map(({ out_of, succeeded, ...group }) => ({ ...group, count: countInPeriod(group) }))
       : shown,
     total: groups.length,
     count: allGroups.reduce((sum, group) => sum + countInPeriod(group), 0),

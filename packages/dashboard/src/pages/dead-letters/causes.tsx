@@ -1,5 +1,11 @@
 import type { JSX } from "@solidjs/web";
-import { describeGroupStanding, describeGroupStart, isMissed, lacksNotification } from "@todoke/i18n/format/reasons";
+import {
+  describeGroupStanding,
+  describeGroupStart,
+  describeSuccesses,
+  isMissed,
+  lacksNotification,
+} from "@todoke/i18n/format/reasons";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { createSignal, For, Show } from "solid-js";
 import { Panel } from "../../components/panel.tsx";
@@ -27,7 +33,9 @@ export const formatGroupTitle = ({
   reason,
   error_case,
 }: DeadLetterGroup): string =>
-  [subscriber, event_type ?? unknown_type, describeReason(reason, error_case)].filter(Boolean).join(" · ");
+  [subscriber, event_type ?? unknown_type, describeReason(reason, error_case)]
+    .filter(Boolean)
+    .join(" · ");
 
 /** The open dead letters, grouped by type and error. */
 export function Causes(props: {
@@ -76,10 +84,6 @@ function Group(props: {
 }): JSX.Element {
   const words = () => t().deadLetters;
   const title = () => formatGroupTitle(props.group);
-  const amount = () => {
-    const { count, out_of = 0 } = props.group;
-    return out_of > count ? words().outOf(number(count), number(out_of)) : number(count);
-  };
   const filter = () => ({ group: props.group.id, ...props.period });
   const standing = () => describeGroupStanding(props.group, props.countedAt, format);
   return (
@@ -89,7 +93,7 @@ function Group(props: {
           <a href={`/dead-letters${toQueryString({ kind: props.group.kind, ...filter() })}`}>
             {title()}
           </a>{" "}
-          <span class="count">{amount()}</span>
+          <span class="count">{number(props.group.count)}</span>
         </h3>
         <p class="mono small">
           {!isMissed(props.group) && (props.group.example ?? props.group.error)}
@@ -110,6 +114,9 @@ function Group(props: {
               {describeGroupStart(props.group, format)}
               {props.group.deployed_at && words().afterDeploy(moment(props.group.deployed_at))}
             </span>
+          </Show>
+          <Show when={describeSuccesses(props.group, format)}>
+            {(text) => <span>{text()}</span>}
           </Show>
           <a href={deadLetterPath(props.group.latest_message_id)}>
             {(isMissed(props.group) ? t().missed.lastFound : words().latest)(

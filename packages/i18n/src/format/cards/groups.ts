@@ -6,6 +6,7 @@ import type { Format } from "../format.ts";
 import {
   buildReasonAdvice,
   describeGroupStart,
+  describeSuccesses,
   findReasonTexts,
   formatReasonTitle,
   hasOwnText,
@@ -65,7 +66,7 @@ function describeGroups(
 function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const { t, number, moment, relative } = format;
   const { cards, buttons } = t().overview;
-  const { id, kind, reason, event_type: type, out_of: roughTotal = 0, deployed_at } = group;
+  const { id, kind, reason, event_type: type, deployed_at } = group;
   const count = number(group.count);
   const isCrash = reason === "ended_process";
   const chooseTitle = () => {
@@ -73,9 +74,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
       return cards.undelivered(count, group.subscriber ?? cards.noSubscriber, type ?? "");
     if (isCrash) return cards.crashed(count, type ?? "");
     if (type === undefined) return cards.messagesFailed(count);
-    return roughTotal > group.count
-      ? cards.failedOf(count, number(roughTotal), type)
-      : cards.failed(count, type);
+    return cards.failed(count, type);
   };
   const text = group.example ?? group.error;
   const isEmpty = isEmptyError({ ...group, error: text });
@@ -104,6 +103,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
       kind === "dead_letter" && t().deadLetters.kinds.dead_letter,
       sinceNote,
       cards.latest(relative(group.last_at, 1)),
+      describeSuccesses(group, format),
       deployed_at && cards.afterDeploy(moment(deployed_at)),
     ],
     sinceNote,

@@ -311,7 +311,8 @@ export const words = {
     quietSinceDeploy: "No new failures since the deploy",
     redriveNow: (deploy: string) =>
       `No failure since the deploy of ${deploy}. If it has the fix, redrive.`,
-    outOf: (count: string, total: string) => `${count} of ${total}`,
+    succeededMeanwhile: (count: string, from: string, to: string) =>
+      `${count} of this type succeeded from ${from} to ${to}`,
     afterDeploy: (deploy: string) => `, after the deploy at ${deploy}`,
     latest: (time: string) => `Latest: ${time}`,
     standings: {

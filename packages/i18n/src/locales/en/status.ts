@@ -300,8 +300,6 @@ export const words = {
       oldestFrom: (at: string) => `The oldest is from ${at}. `,
       notRetried: (count: string) => `Unsent events (${count}) are not retried. `,
       failed: (count: string, type: string) => `${of(count, `${type} event`)} failed`,
-      failedOf: (count: string, total: string, type: string) =>
-        `${count} of ${total} ${type} events failed`,
       messagesFailed: (count: string) => `${of(count, "message")} failed`,
       crashed: (count: string, type: string) =>
         `${of(count, type ? `${type} event` : "message")} crashed the consumer`,

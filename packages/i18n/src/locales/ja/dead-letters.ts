@@ -279,7 +279,7 @@ export const words: typeof english = {
     quietSinceDeploy: "デプロイ後は新たな失敗なし",
     redriveNow: (deploy) =>
       `${deploy} のデプロイ以降、失敗していません。修正済みであれば再処理してください。`,
-    outOf: (count, total) => `${total} 件中 ${count} 件`,
+    succeededMeanwhile: (count, from, to) => `${from}〜${to} に同じ種別の ${count} 件が成功`,
     afterDeploy: (deploy) => `（${deploy} のデプロイ後）`,
     latest: (time) => `最新：${time}`,
     standings: {

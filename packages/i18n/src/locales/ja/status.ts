@@ -291,7 +291,6 @@ export const words: typeof english = {
       oldestFrom: (at) => `最も古いものは ${at} からです。`,
       notRetried: (count) => `未送信のイベント（${count} 件）は再試行されません。`,
       failed: (count, type) => `${type} が ${count} 件失敗しました`,
-      failedOf: (count, total, type) => `${type} が ${total} 件中 ${count} 件失敗しました`,
       messagesFailed: (count) => `${count} 件のメッセージを処理できませんでした`,
       crashed: (count, type) =>
         `${count} 件の${type ? ` ${type} ` : "メッセージ"}でコンシューマーがクラッシュしました`,
