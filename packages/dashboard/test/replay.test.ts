@@ -88,3 +88,40 @@ test("an operator replays one day to one subscriber, and is told what is skipped
   await main.getByRole("link", { name: "first" }).click();
   await says(main, /Sent again to one subscriber To Mailer · local/);
 });
+
+test("a type without a handler is not ticked, but can be", async () => {
+  const id = system.messaging.subscriberQueues.Mailer?.arn;
+  const report = { names: new Set(["MailerInbox/order-mail"]), handlers: ["order.placed"] };
+  await putRows(system.clients.dynamodb, "Ops", [
+    { kind: "subscriber progress", id, names_as_of: 0, handlers_at: 0, ...report },
+  ]);
+  const page = await open("/subscribers");
+  const dialog = page.getByRole("dialog");
+  await page.getByRole("button", { name: "Send again" }).click();
+  await chooseTuesday(page);
+  const viewed = dialog.getByRole("checkbox", { name: /^order.viewed \(1\) No handler/ });
+  expect(await viewed.isChecked()).toBe(false);
+  await dialog.getByRole("checkbox", { name: "order.placed" }).uncheck();
+  await says(dialog.getByRole("status"), "Choose the types to send.");
+  await viewed.check();
+  await dialog.getByRole("button", { name: "Send 1 again" }).waitFor();
+});
+
+test("a reversed range is named, in both dialogs and in each list", async () => {
+  const page = await open("/subscribers");
+  const dialog = page.getByRole("dialog");
+  const times = dialog.locator("input[type=datetime-local]");
+  for (const name of ["Send again", "Repeat handler"]) {
+    await page.getByRole("button", { name }).click();
+    await times.first().fill("2027-04-15T00:00");
+    await says(dialog.getByRole("status"), "The start is in the future");
+    await times.last().fill("2026-04-14T00:00");
+    await says(dialog.getByRole("status"), "The start is after the end");
+    await dialog.getByRole("button", { name: "Cancel" }).click();
+  }
+  for (const path of ["/events", "/retrying", "/dead-letters"]) {
+    await page.goto(`${path}?from=2026-04-15T00:00Z&to=2026-04-14T00:00Z`);
+    await page.getByRole("link", { name: /^Show all/ }).or(page.getByText("Nothing is")).first().waitFor();
+    await says(page.getByRole("alert"), /^The start is after the end, so nothing can match\.\s*$/);
+  }
+});

@@ -22,6 +22,9 @@ export function formatPeriod(period: Pick<ListFilter, "from" | "to">): string | 
   return from ? since(from) : to && until(to);
 }
 
+const isReversed = ({ from, to }: ListFilter): boolean =>
+  from !== undefined && to !== undefined && from > to;
+
 /**
  * The bar above each tab's list: type, time, the tab's own filters, its total and its export. On a
  * phone, the fields are folded, and the values of those that are set take their place.
@@ -74,6 +77,11 @@ export function ListBar(
         </Show>
         {props.actions}
       </div>
+      <Show when={isReversed(props.filter)}>
+        <p class="caution list-fault" role="alert">
+          {words().reversed}
+        </p>
+      </Show>
     </section>
   );
 }

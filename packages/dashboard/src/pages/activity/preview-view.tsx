@@ -16,6 +16,7 @@ export function RangeFields(props: { range: Range; preview: Preview }): JSX.Elem
     <TextField
       label={t().events.filters[name]}
       hint={t().events.filters.zone(zoneName())}
+      wrong={name === "from" ? range.findFault() : undefined}
       type="datetime-local"
       value={range.times()[name]}
       onChange={(text) => range.setTimes({ ...range.times(), [name]: text })}
@@ -35,8 +36,14 @@ export function RangeFields(props: { range: Range; preview: Preview }): JSX.Elem
           <legend>{t().frame.places.types}</legend>
           <For each={preview.types()}>
             {(type) => (
-              <Checkbox checked={range.hasType(type)} onChange={() => range.toggleType(type)}>
-                {type} ({number(preview.countOfType(type))})
+              <Checkbox
+                checked={preview.isTicked(type)}
+                onChange={(isOn) => range.chooseType(type, isOn)}
+              >
+                {type} ({number(preview.countOfType(type))}){" "}
+                <Show when={preview.lacksHandler(type)}>
+                  <span class="quiet small">{t().sendAgain.hadNoHandler}</span>
+                </Show>
               </Checkbox>
             )}
           </For>

@@ -6,7 +6,7 @@ import { createMemo, createSignal, untrack } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";
 import { DAY_MILLISECONDS } from "../../text/durations.ts";
-import { parseDateTimeField, toDateTimeField } from "../../text/text.ts";
+import { parseDateTimeField, t, toDateTimeField } from "../../text/text.ts";
 import { sumCounts } from "./jobs.tsx";
 
 /**
@@ -42,26 +42,34 @@ export type Times = Readonly<Record<"from" | "to", string>>;
 /**
  * The times and types that the user chooses in the dialog.
  *
- * @param ticked which types are ticked at the start
+ * @param ticked which types are ticked at the start. `handled` leaves out those without a handler.
  */
-export function createRange(ticked: "all" | "none", initialTimes?: Times) {
+export function createRange(ticked: "handled" | "none", initialTimes?: Times) {
   const openedAt = untrack(now);
   const yesterday = untrack(() =>
     toDateTimeField(new Date(openedAt - DAY_MILLISECONDS).toISOString()),
   );
   const [times, setTimes] = createSignal(initialTimes ?? { from: yesterday, to: "" });
-  // The types that the user has switched from their state at the start.
-  const [toggled, setToggled] = createSignal(new Set<string>());
+  // The types that the user has ticked or unticked.
+  const [choices, setChoices] = createSignal(new Map<string, boolean>());
+  function filter() {
+    // A field has no seconds, and "to 23:59" must not leave out the last minute of the day.
+    const end = (Date.parse(parseDateTimeField(times().to) ?? "") || openedAt) + 59_999;
+    return { from: parseDateTimeField(times().from), to: new Date(end).toISOString() };
+  }
   return {
     times,
     setTimes,
-    hasType: (type: string) => toggled().has(type) === (ticked === "none"),
-    toggleType: (type: string) =>
-      setToggled((before) => before.symmetricDifference(new Set([type]))),
-    filter() {
-      // A field has no seconds, and "to 23:59" must not leave out the last minute of the day.
-      const end = (Date.parse(parseDateTimeField(times().to) ?? "") || openedAt) + 59_999;
-      return { from: parseDateTimeField(times().from), to: new Date(end).toISOString() };
+    filter,
+    hasType: (type: string, hasHandler: boolean) =>
+      choices().get(type) ?? (ticked === "handled" && hasHandler),
+    chooseType: (type: string, isOn: boolean) =>
+      setChoices((before) => new Map(before).set(type, isOn)),
+    /** @returns why no event can be in the range, or undefined if it is valid */
+    findFault(): string | undefined {
+      const { from = "", to } = filter();
+      if (from <= to) return undefined;
+      return t().events.filters[times().to ? "reversed" : "startsInFuture"];
     },
   };
 }
@@ -74,6 +82,8 @@ export type Items = JobPreview["items"];
  */
 const filterJobItems = (items: Items): Items =>
   items.filter((item) => item.subscriber === undefined);
+
+const collectTypes = (items: Items) => new Set(items.map((item) => item.event_type));
 
 export type Preview = ReturnType<typeof createPreview>;
 
@@ -103,15 +113,18 @@ export function createPreview(options: {
   /** All pages of the preview are read. */
   const isCounted = () => steps()?.state() === "done";
   const allItems = () => responses().flatMap((response) => response.items);
-  const isTicked = (type: string) => ticks()?.hasType(type) ?? true;
+  const typesWithoutHandler = createMemo(() =>
+    collectTypes(allItems().filter((item) => item.forecast === "no_handler")),
+  );
+  /** By the subscriber's last run. A deploy may have added the handler since, so the type is offered. */
+  const lacksHandler = (type: string) => typesWithoutHandler().has(type);
+  const isTicked = (type: string) => ticks()?.hasType(type, !lacksHandler(type)) ?? true;
   const items = () => allItems().filter((item) => isTicked(item.event_type));
   /**
    * The types that the user can tick. Types that the subscriber filters out are not offered,
    * because the job would store a result for each of their events.
    */
   function types(): string[] {
-    const collectTypes = (previewItems: Items) =>
-      new Set(previewItems.map((item) => item.event_type));
     const filtered = collectTypes(allItems().filter((item) => item.forecast === "filtered"));
     return ticks() ? [...collectTypes(allItems()).difference(filtered)].toSorted() : [];
   }
@@ -121,6 +134,11 @@ export function createPreview(options: {
     isCounted,
     items,
     types,
+    isTicked,
+    lacksHandler,
+    /** The job would send events of a type that is not ticked. */
+    hasMoreToTick: () =>
+      allItems().some((item) => item.forecast === "sent" && !isTicked(item.event_type)),
     countOfType: (type: string) =>
       sumCounts(filterJobItems(allItems()).filter((item) => item.event_type === type)),
     countWith: (...forecasts: Items[number]["forecast"][]) =>

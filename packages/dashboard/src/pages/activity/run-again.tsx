@@ -65,8 +65,10 @@ export function RunAgainDialog(
   /** How many notifications the job would send. Undefined until the whole preview has arrived. */
   const count = () => (preview.isCounted() ? preview.countWith("sent") : undefined);
   const runsMany = () => mayBeSeveral && !!count();
-  const lacksType = () => preview.types().length > 0 && !preview.types().some(range.hasType);
-  const noEventsReason = () => (lacksType() ? words().chooseTypes : words().nothing);
+  const lacksType = () => preview.types().length > 0 && !preview.types().some(preview.isTicked);
+  const noEventsReason = () =>
+    (events ? undefined : range.findFault()) ??
+    (lacksType() ? words().chooseTypes : words().nothing);
   function refusal(): string | undefined {
     if (!subscriber()) return words().choose;
     if (!preview.isCounted()) return words().noPreview;

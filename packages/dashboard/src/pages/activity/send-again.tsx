@@ -52,7 +52,7 @@ const MAY_BE_HANDLED = ["gets", "unchecked"] as const;
  * (`RunAgainDialog`), with the same selection.
  */
 export function SendAgainDialog(props: Props): JSX.Element {
-  const range = createRange("all");
+  const range = createRange("handled");
   const [rerun, setRerun] = createSignal<Pick<Selection, "subscriber">>();
   return (
     <Show
@@ -145,12 +145,16 @@ function SendForm(
     if (isOnlyUndelivered()) return words().fixed;
     return isEventUnsent() && event?.state !== "no_notification" ? words().pending : undefined;
   }
+  function explainNothingToSend(): string {
+    if (!isRange()) return words().nothing;
+    return range.findFault() ?? (preview.hasMoreToTick() ? words().chooseTypes : words().nothing);
+  }
   /** @returns the warning that no handler would run, or false if one may run */
   function findNoHandlerWarning(): string | false {
     if (countWith(...MAY_BE_HANDLED) > 0) return false;
     // A subscriber reports its handlers only when it runs, so any report can be older than its deploy.
     if (countWith("no_handler") > 0) return words().needsHandler;
-    return count() ? words().noSubscriber : words().nothing;
+    return count() ? words().noSubscriber : explainNothingToSend();
   }
   const submitLabel = () =>
     isMany() && count() ? words().submit(number(count() ?? 0)) : words().title;
@@ -160,7 +164,7 @@ function SendForm(
   const phrase = () =>
     needsCount() && isMany() && isCounted() && count() ? `send ${count()}` : undefined;
   function refusal(): string | undefined {
-    if (count() === 0) return words().nothing;
+    if (count() === 0) return explainNothingToSend();
     if (!isCounted() && needsCount()) return words().noPreview;
     return event && asksConsent() && !force() ? words().consentFirst : undefined;
   }

@@ -46,6 +46,8 @@ export const words = {
       },
       expiry: { hour: "Within an hour", day: "Within 24 hours", week: "Within 7 days" },
       bounds: { from: "From", to: "To" },
+      reversed: "The start is after the end, so nothing can match.",
+      startsInFuture: "The start is in the future, so nothing can match.",
       since: (at: string) => `Since ${at}`,
       until: (at: string) => `Until ${at}`,
       clear: "Clear filters",

@@ -34,6 +34,8 @@ export const words = {
     byLastRun:
       "This follows each subscriber's last run. If you have changed its name since, it handles the event again.",
     nothing: "There is nothing to send.",
+    chooseTypes: "Choose the types to send.",
+    hadNoHandler: "No handler in its last run. Tick it if you have deployed one since.",
     noSubscriber: "No subscriber is expected to handle it.",
     needsHandler: "Check that the handler is deployed.",
     forecasts: {

@@ -45,6 +45,8 @@ export const words: typeof english = {
       },
       expiry: { hour: "1 時間以内", day: "24 時間以内", week: "7 日以内" },
       bounds: { from: "開始", to: "終了" },
+      reversed: "開始が終了より後のため、該当するものはありません。",
+      startsInFuture: "開始が未来の日時のため、該当するものはありません。",
       since: (at) => `${at} 以降`,
       until: (at) => `${at} まで`,
       clear: "絞り込みを解除",

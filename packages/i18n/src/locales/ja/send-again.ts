@@ -36,6 +36,8 @@ export const words: typeof english.words = {
     byLastRun:
       "各サブスクライバーの前回の実行に基づく予測です。その後に name を変更した場合は、もう一度処理されます。",
     nothing: "送信するイベントはありません。",
+    chooseTypes: "再送する種別を選択してください。",
+    hadNoHandler: "前回の実行時はハンドラーなし。その後にデプロイした場合は選択してください。",
     noSubscriber: "どのサブスクライバーも処理しない見込みです。",
     needsHandler: "ハンドラーがデプロイ済みか確認してください。",
     forecasts: {
