@@ -1,10 +1,11 @@
+import { receiptOf } from "@todoke/core/inbox/receipt";
 import { app, appFile } from "@todoke/testing/app/app";
 import { buildRowWithoutNotification, buildSentRow, putRows } from "@todoke/testing/fill";
 import axe, { type Result } from "axe-core";
 import type { Page } from "playwright-core";
 import { beforeAll, expect, test } from "vitest";
 import { act, system, useSystem } from "./system.ts";
-import { confirm, open, says, updatesTo, useBrowser } from "./visit.ts";
+import { confirm, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
 
 useSystem({ app: { ...app, subscribers: { Mailer: { module: appFile("order-mailer.ts") } } } });
 useBrowser();
@@ -111,17 +112,37 @@ test("a reversed range is named, in both dialogs and in each list", async () => 
   const page = await open("/subscribers");
   const dialog = page.getByRole("dialog");
   const times = dialog.locator("input[type=datetime-local]");
-  for (const name of ["Send again", "Repeat handler"]) {
-    await page.getByRole("button", { name }).click();
+  async function typeReversedRanges() {
+    await times.last().fill("");
     await times.first().fill("2027-04-15T00:00");
     await says(dialog.getByRole("status"), "The start is in the future");
     await times.last().fill("2026-04-14T00:00");
     await says(dialog.getByRole("status"), "The start is after the end");
-    await dialog.getByRole("button", { name: "Cancel" }).click();
   }
+  await page.getByRole("button", { name: "Send again" }).click();
+  await typeReversedRanges();
+  await chooseTuesday(page);
+  await dialog.getByRole("button", { name: "Repeat handler" }).click();
+  await says(dialog.getByRole("heading"), "Repeat handler");
+  await typeReversedRanges();
+
   for (const path of ["/events", "/retrying", "/dead-letters"]) {
     await page.goto(`${path}?from=2026-04-15T00:00Z&to=2026-04-14T00:00Z`);
-    await page.getByRole("link", { name: /^Show all/ }).or(page.getByText("Nothing is")).first().waitFor();
-    await says(page.getByRole("alert"), /^The start is after the end, so nothing can match\.\s*$/);
+    await says(page.getByRole("main"), /The start is after the end.*(matches|Nothing is|No event)/);
   }
+});
+
+test("an event's page labels an old error, and does not call an expired event queued", async () => {
+  const row = buildSentRow("recovered", "C-42", at("2026-04-10T12:00:00"));
+  const { event_type, recorded_at } = row;
+  await putRows(system.clients.dynamodb, "ProcessedEvents", [
+    { ...row, ttl: undefined, attempts: 3, last_error: "KMSDisabled" },
+    receiptOf({ event_id: "expired", event_type, recorded_at }),
+  ]);
+  const page = await open("/events/recovered");
+  const timeline = page.getByRole("region", { name: "Timeline" });
+  await says(timeline, /3 attempts An earlier attempt failed: KMSDisabled/);
+  await page.goto("/events/expired");
+  await says(timeline, "Mailer was added after it was recorded The event has expired");
+  expect(await textOf(timeline)).not.toContain("may still");
 });

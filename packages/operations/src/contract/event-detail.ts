@@ -113,13 +113,21 @@ export const Delivery = z
           "This component's `subscribe` has not made the subscription, or the subscriber has not stored its name yet.",
       ),
     reason: z
-      .enum(["not_in_types", "no_handler", "added_later", "types_unknown", "reopened"])
+      .enum([
+        "not_in_types",
+        "no_handler",
+        "added_later",
+        "added_after_recording",
+        "types_unknown",
+        "reopened",
+      ])
       .optional()
       .describe(
         "Why it is `not_seen`. " +
           "`not_in_types`: the subscriber's `types` lack this type. " +
           "`no_handler`: its code has no handler for this type. That is known once it has finished a batch after the event. " +
           "`added_later`: its queue was created after the event was last sent. " +
+          "`added_after_recording`: the event has expired, and the queue was created after it was recorded. " +
           "`types_unknown`: it has `types`, but the API's role lacks `sns:GetSubscriptionAttributes`. " +
           "`reopened`: a job has removed its receipt at the time `at`, and the handler has not started again yet. " +
           "Without a reason, the notification is still queued, is missed and not found yet, or the subscriber did not take this type when it was sent.",

@@ -14,6 +14,8 @@ export interface PublishedEvent {
   readonly recordedAt: number;
   /** When it was last published, in epoch milliseconds. NaN if it is pending, or that is unknown. */
   readonly sentAt: number;
+  /** Only its receipt is left, which lacks the time of sending. */
+  readonly isExpired: boolean;
 }
 
 /** @returns undefined if no reason is known, as for a notification that is still in the queue */
@@ -29,6 +31,7 @@ export async function findNotSeenReason(
   ]);
   if (hasNoHandler) return "no_handler";
   if (createdAt > event.sentAt) return "added_later";
+  if (event.isExpired && createdAt > event.recordedAt) return "added_after_recording";
   return subscription.isFilterDenied ? "types_unknown" : undefined;
 }
 

@@ -166,6 +166,7 @@ export const words = {
       untracked: (name: string) => `${name}: no failure reported`,
       reopened: (name: string) => `${name} will run it again`,
       added_later: (name: string) => `${name} was added after it was sent`,
+      added_after_recording: (name: string) => `${name} was added after it was recorded`,
     },
     deliveryNote: {
       handled: "",
@@ -180,9 +181,13 @@ export const words = {
     notSeen: {
       reopened: "A job has removed its receipt, and the handler has not started again yet.",
       added_later: "It gets this event only if you send it again.",
+      added_after_recording: "The event has expired, so it cannot be sent again.",
+      expired:
+        "The subscriber did not take this type, missed the event, or keeps no receipts. The event has expired, so it cannot be sent again.",
       types_unknown:
         "It may skip this type. To read its types, the API's role needs sns:GetSubscriptionAttributes.",
     },
+    earlierError: (error: string) => `An earlier attempt failed: ${error}`,
     skipping: (names: string, why: string) => `This type is skipped by ${names} (${why}).`,
     skipReasons: { no_handler: "no handler", not_in_types: "not in types" },
     openUndelivered: "Open the undelivered notification",

@@ -165,6 +165,7 @@ export const words: typeof english = {
       untracked: (name) => `${name}：失敗の報告なし`,
       reopened: (name) => `${name} で再実行待ち`,
       added_later: (name) => `${name} は送信後に追加されました`,
+      added_after_recording: (name) => `${name} は記録後に追加されました`,
     },
     deliveryNote: {
       handled: "",
@@ -178,9 +179,13 @@ export const words: typeof english = {
     notSeen: {
       reopened: "ジョブがレシートを取り消しました。ハンドラーはまだ開始していません。",
       added_later: "このイベントを届けるには、再送が必要です。",
+      added_after_recording: "イベントは期限切れのため、再送できません。",
+      expired:
+        "この種別が対象外だったか、取りこぼしか、レシートを残さないサブスクライバーです。イベントは期限切れのため、再送できません。",
       types_unknown:
         "処理対象外の種別かもしれません。確認するには、API のロールに sns:GetSubscriptionAttributes が必要です。",
     },
+    earlierError: (error) => `以前の試行のエラー：${error}`,
     skipping: (names, why) => `この種別は ${names} の処理対象外です（${why}）。`,
     skipReasons: { no_handler: "ハンドラーなし", not_in_types: "types に含まれていない" },
     openUndelivered: "未処理の通知を開く",
