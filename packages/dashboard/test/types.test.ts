@@ -183,6 +183,9 @@ describe("unknown types", () => {
       .poll(async () => (await page.locator("td.cell-event_type").allInnerTexts()).toSorted())
       .toEqual(["random.28", "random.29", "random.30"]);
 
+    await page.goto("/activity");
+    await says(main, /Discarded dead letters.*Unregistered types/);
+
     await page.goto("/dead-letters");
     await page.getByLabel("Type", { exact: true }).fill("order.lost");
     await page.keyboard.press("Enter");

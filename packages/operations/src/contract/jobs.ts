@@ -214,6 +214,7 @@ const JobSelection = z
     reason: PublicText.optional(),
     state: EventFilter.shape.state,
     event_type: PublicText.optional().describe("Never an unknown type."),
+    type_is: DeadLetterFilter.shape.type_is,
     subscriber: PublicText.optional(),
     from: Instant.optional(),
     to: Instant.optional(),

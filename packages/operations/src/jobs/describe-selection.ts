@@ -32,7 +32,8 @@ async function describeDeadLetters(
   }
   const filter = buildActionFilter(action, letters);
   const { kind, group, reason, event_type, subscriber, from, to } = filter;
-  const selection = { matched_at, kind, reason, subscriber, from, to };
+  const type_is = filter.except_types === undefined ? filter.type_is : "unknown";
+  const selection = { matched_at, kind, reason, type_is, subscriber, from, to };
   if (group === undefined && event_type === undefined) return selection;
   // A group is only a hash, and a type may be unknown. One of the rows says what they stand for.
   const { rows } = await queryRows(filter, { limit: 1 }, context);

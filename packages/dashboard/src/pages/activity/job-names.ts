@@ -2,6 +2,7 @@
 import type { Job } from "@todoke/operations/contract";
 import { describeReason } from "../../rows/dead-letter-table.tsx";
 import { formatPeriod } from "../../rows/list-bar.tsx";
+import { formatTypeClass } from "../../rows/type-class.tsx";
 import { t } from "../../text/text.ts";
 
 /** The API has one discard and one restore for dead letters and for undelivered notifications. */
@@ -20,6 +21,7 @@ export function formatSelection({ kind, replay, selection = {} }: Job): string {
     replay ? t().sendAgain.to(replay.subscriber) : subscriber,
     state && t().common.states[state === "on_time" ? "pending" : state],
     replay?.event_types?.join(t().jobs.list) ?? event_type,
+    formatTypeClass(selection),
     reason && describeReason(reason),
     formatPeriod(replay ?? selection),
   ].filter(Boolean);
