@@ -361,6 +361,13 @@ test("a reason with the value is refused, and a note changes only if it holds th
   expect((await world.get("/activity")).items).toMatchObject([{ reason: "a test" }]);
 });
 
+test("an unknown type is erased from the filter of a job", async () => {
+  await world.process({ type: EMAIL, data: {} });
+  await world.job("dead_letters.discard", { event_type: EMAIL });
+  await world.erase(await world.search(EMAIL), { value: EMAIL });
+  expect(await holding(EMAIL)).toEqual([]);
+});
+
 test("the reason of the sweeper's pause is erased, and the pause stays", async () => {
   await world.post("/sweeper/pause", { reason: `for ${EMAIL}` });
   expect(await world.erase(await world.search(EMAIL), { value: EMAIL })).toEqual([

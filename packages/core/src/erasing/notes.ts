@@ -40,7 +40,14 @@ const RETRY_PATHS: readonly Path[] = [
 ];
 
 function listNotePaths({ event_id_guessed, message_id, outcome }: Item): Path[] {
-  const paths: Path[] = [["reason"], ["paused_reason"], ["error"], ["before", "last_error"]];
+  const paths: Path[] = [
+    ["reason"],
+    ["paused_reason"],
+    ["error"],
+    ["before", "last_error"],
+    // A job's filter can name an unknown type, which is any text that a producer has sent.
+    ["letters", "event_type"],
+  ];
   const isGuessed = event_id_guessed?.BOOL ?? mayHaveGuessedId(message_id?.S, outcome?.S ?? "");
   return isGuessed ? [...paths, ["event_id"]] : paths;
 }
