@@ -61,6 +61,19 @@ function watchOutcomes() {
     lines.filter(({ outcome }) => outcome === wanted).map(({ event_id }) => event_id);
 }
 
+/** Presses "Create a stopped event" while an event of the user is first in the queue. */
+async function expectOnlyDemoEventStopped(): Promise<void> {
+  const page = await open("/sandbox");
+  await system.messaging.withShortPolls(system.consumer.pause());
+  await send([order("mine")]);
+  await page.getByRole("button", { name: "Create a stopped event" }).click();
+  await expect.poll(() => system.messaging.inspect(system.messaging.events).ready).toBe(2);
+  system.consumer.resume();
+  await says(page.locator(".toast"), /^DEMO-\S+ is stopped/);
+  await recorded(1, "parked");
+  await expect.poll(() => rowOf("mine")).toMatchObject({ sent_by: { S: "consumer" } });
+}
+
 describe("an app with demo events", () => {
   useSystem({ app: appWithMailer });
 
@@ -160,6 +173,12 @@ describe("an app with demo events", () => {
     await expect.poll(() => idsWith("sent")).toHaveLength(1);
   });
 
+  test("the sandbox stops its own event, and none of the user", async () => {
+    await expectOnlyDemoEventStopped();
+    // The later tests expect no problem.
+    await system.reset();
+  });
+
   test("if an operator sends the event first, the demo says so", async () => {
     const page = await open("/");
     const eventId = await startUntilPending(page);
@@ -226,8 +245,7 @@ describe("a FIFO app", () => {
     await expectRecovery(page, await startUntilPending(page));
   });
 
-  test("the sandbox stops an event", async () => {
-    await act("POST", "/sandbox/park", {});
-    await recorded(1, "parked");
+  test("the sandbox stops its own event, and none of the user", async () => {
+    await expectOnlyDemoEventStopped();
   });
 });

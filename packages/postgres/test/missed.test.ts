@@ -44,10 +44,10 @@ async function sweepAfter(seconds: number): Promise<string> {
 /** An id begins with its message group. */
 const groupOf = (id: string): string => id.charAt(0);
 
-function send(ids: readonly string[]): Promise<void> {
+async function send(ids: readonly string[]): Promise<void> {
   const { clients, messaging } = world.system;
   const messages = ids.map((id) => ({ body: JSON.stringify(buildOrder(id)), group: groupOf(id) }));
-  return sendMessages(clients.sqs, messaging.events.url, messages);
+  await sendMessages(clients.sqs, messaging.events.url, messages);
 }
 
 const booked = async (): Promise<string[]> =>

@@ -12,6 +12,7 @@ import type { System } from "./system.ts";
 /**
  * On FIFO each message gets its own deduplication id, so that duplicates reach the consumer.
  *
+ * @returns the ids that SQS gave the messages
  * @throws Error if SQS refuses one
  */
 export async function sendMessages(
@@ -19,7 +20,8 @@ export async function sendMessages(
   QueueUrl: string,
   messages: readonly Message[],
   onSent: (count: number) => void = () => {},
-): Promise<void> {
+): Promise<string[]> {
+  const messageIds: string[] = [];
   const fifo = QueueUrl.endsWith(".fifo");
   const batches = inBatches(messages, {
     maxEntries: limits.queueBatchEntries,
@@ -33,10 +35,14 @@ export async function sendMessages(
       MessageAttributes: messageAttributes && toSdkAttributes(messageAttributes),
       ...(fifo ? { MessageGroupId: group, MessageDeduplicationId: randomUUID() } : {}),
     }));
-    const { Failed = [] } = await sqs.send(new SendMessageBatchCommand({ QueueUrl, Entries }));
+    const { Failed = [], Successful = [] } = await sqs.send(
+      new SendMessageBatchCommand({ QueueUrl, Entries }),
+    );
     if (Failed[0]) throw new Error(`SQS refused a message: ${Failed[0].Code} ${Failed[0].Message}`);
+    messageIds.push(...Successful.flatMap(({ MessageId }) => MessageId ?? []));
     onSent(batch.length);
   }
+  return messageIds;
 }
 
 /** The real message groups are unknown, so all messages share one and keep their order. */
@@ -63,6 +69,8 @@ export interface Demo {
   on: boolean;
   /** @returns the number of messages sent, and of duplicates and invalid ones among them */
   send(wanted: SendBody): Promise<SentEvents>;
+  /** Sends one valid message. @returns its id in SQS */
+  sendOne(): Promise<string | undefined>;
   stop(): Promise<void>;
 }
 
@@ -81,13 +89,14 @@ export function startDemo({
   if (source === undefined) return undefined;
   const stopping = new AbortController();
   let number = 0;
+  const generate = (): Message => {
+    number += 1;
+    return source.message(number, clock.now(), Math.random);
+  };
   const demo: Demo = {
     on: true,
     async send({ count, duplicate_share, malformed_share }) {
-      const generated = Array.from({ length: count }, () => {
-        number += 1;
-        return source.message(number, clock.now(), Math.random);
-      });
+      const generated = Array.from({ length: count }, generate);
       const malformedCount = Math.round(count * malformed_share);
       const duplicates = Math.min(Math.round(count * duplicate_share), count - malformedCount);
       const messages = [
@@ -100,6 +109,7 @@ export function startDemo({
       await sendMessages(clients.sqs, messaging.events.url, shuffle(messages));
       return { messages: messages.length, duplicates, malformed: malformedCount };
     },
+    sendOne: async () => (await sendMessages(clients.sqs, messaging.events.url, [generate()]))[0],
     async stop() {
       stopping.abort();
       await sendingLoop;

@@ -1,23 +1,21 @@
 // The overview's recovery demo: SNS refuses one notification, and the real sweeper sends it.
 import { unescape as percentDecode } from "node:querystring";
-import { setTimeout as wait } from "node:timers/promises";
 import { limits } from "@todoke/core/base/limits";
+import { asObject } from "@todoke/core/base/object";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import type { Actor } from "@todoke/operations/activity/activity";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { ApiProblem } from "@todoke/operations/base/problem";
 import { republish } from "@todoke/operations/events/actions";
 import { listRows, readStoredRow } from "@todoke/operations/events/events";
-import type { BatchEntry } from "../faults/wire.ts";
-import type { EventOutcome } from "../lambda/function-log.ts";
+import { pass } from "../faults/gateway.ts";
+import { type BatchEntry, parseTransactItems } from "../faults/wire.ts";
 import { isConsumer } from "../lambda/functions.ts";
 import type { Demo } from "../system/producer.ts";
 import type { System } from "../system/system.ts";
 
 /** The longest wait for the consumer or a republish. A request has 25 seconds in all. */
 const WAIT_MILLISECONDS = 10_000;
-/** From sending the demo's event until its copies have left the queue. A republish can follow. */
-const QUEUE_MILLISECONDS = 15_000;
 /** For all steps of the clock together. The sweeper's first run starts a process, and can take most of it. */
 const SWEEP_MILLISECONDS = 20_000;
 
@@ -36,7 +34,8 @@ export async function readEvent(eventId: string, context: OperationsContext): Pr
 }
 
 /**
- * Leaves one new demo event pending. No fault remains afterwards.
+ * Sends one demo event, and leaves it pending. Other events are not affected, although they can be
+ * in the same batch. No fault remains afterwards.
  *
  * @returns its id, or undefined if the consumer recorded none in time
  */
@@ -46,63 +45,42 @@ export async function refuseDemoEvent(
   system: System,
   context: OperationsContext,
 ): Promise<string | undefined> {
-  if (system.component.fifo) {
-    // On FIFO the consumer leaves nothing to the sweeper: SQS redelivers the message at once.
-    const eventId = await sendUntil(({ outcome }) => outcome === "sent", demo, system);
-    if (eventId !== undefined) await refuseSentEvent(eventId, by, system, context);
-    return eventId;
-  }
-  // Only the consumer knows an event's id, so the first notification is the one that is refused.
-  let chosen: string | undefined;
-  const isChosen = (eventId: string | undefined) => {
-    chosen ??= eventId;
-    return chosen === eventId;
-  };
-  const rule = system.faults.add({
-    operation: "PublishBatch",
-    caller: isConsumer,
-    fault: { kind: "fail-entries", entries: (entry) => isChosen(eventIdOf(entry)) },
-  });
-  const isRefused = (line: EventOutcome) =>
-    line.outcome === "left-pending" && isChosen(line.event_id);
-  return sendUntil(isRefused, demo, system).finally(rule.remove);
-}
-
-/** Sends one demo event. @returns the id of the first event with the wanted outcome */
-async function sendUntil(
-  isWanted: (outcome: EventOutcome) => boolean,
-  demo: Demo,
-  system: System,
-): Promise<string | undefined> {
-  const end = Date.now() + QUEUE_MILLISECONDS;
-  const eventIdFound = Promise.withResolvers<string | undefined>();
-  const removeListener = system.onOutcome(
-    (line) => isWanted(line) && eventIdFound.resolve(line.event_id),
+  const { fifo } = system.component;
+  // Only the consumer knows an event's id. Its transaction has that id beside the message's, and
+  // comes before the notification.
+  const eventIds = new Map<unknown, unknown>();
+  using cleanup = new DisposableStack();
+  cleanup.defer(
+    system.gateway.onCall((call) => {
+      for (const { values } of parseTransactItems(call)) {
+        const source = asObject(asObject(values.source).M);
+        if (source.message_id)
+          eventIds.set(asObject(source.message_id).S, asObject(values.event_id).S);
+      }
+      return pass;
+    }),
   );
-  try {
-    await demo.send({ count: 1, duplicate_share: 0, malformed_share: 0 });
-    const eventId = await Promise.race([eventIdFound.promise, resolveAfter(WAIT_MILLISECONDS)]);
-    // The event can be one of the continuous demo traffic, which sends some events twice. A copy
-    // that is still in the queue would publish the pending event before the sweeper does.
-    if (eventId !== undefined) await waitForEmptyQueue(system, end);
-    return eventId;
-  } finally {
-    removeListener();
+  // SQS runs in this process, so its response is here long before the consumer can publish.
+  const messageId = await demo.sendOne();
+  const finished = Promise.withResolvers<string | undefined>();
+  cleanup.defer(
+    system.onOutcome(({ message_id, outcome, event_id }) => {
+      if (message_id === messageId && outcome === (fifo ? "sent" : "left-pending"))
+        finished.resolve(event_id);
+    }),
+  );
+  // On FIFO the consumer leaves nothing to the sweeper: SQS redelivers the message at once. There
+  // the event is sent first, and then made pending again.
+  if (!fifo) {
+    const entries = (entry: BatchEntry) => eventIdOf(entry) === eventIds.get(messageId);
+    const fault = { kind: "fail-entries", entries } as const;
+    cleanup.defer(
+      system.faults.add({ operation: "PublishBatch", caller: isConsumer, fault }).remove,
+    );
   }
-}
-
-/**
- * A message that waits for a retry can stay for minutes, so this also ends when the consumer has been
- * idle for two seconds in all.
- */
-async function waitForEmptyQueue({ messaging, consumer }: System, end: number): Promise<void> {
-  let idleMilliseconds = 0;
-  while (idleMilliseconds < 2_000 && Date.now() < end) {
-    const { ready, inflight } = messaging.inspect(messaging.events);
-    if (ready + inflight === 0) return;
-    if (consumer.underWay === 0) idleMilliseconds += 50;
-    await wait(50);
-  }
+  const eventId = await Promise.race([finished.promise, resolveAfter(WAIT_MILLISECONDS)]);
+  if (fifo && eventId !== undefined) await refuseSentEvent(eventId, by, system, context);
+  return eventId;
 }
 
 /**

@@ -111,7 +111,11 @@ export function createSandbox(
     async stopEvent(actor) {
       const by = { name: actor, reason: "Create a stopped event in the sandbox" };
       const eventId = await refuseDemoEvent(requireDemo(), by, system, context);
-      if (eventId === undefined) throw new Error("No event was recorded within 10 s");
+      if (eventId === undefined) {
+        const detail =
+          "The consumer has not recorded the new event in time, so none was stopped. Clear all faults, and resume the consumer if it is paused.";
+        throw new ApiProblem("unavailable", { detail });
+      }
       await context.backlog.stop(
         [await readEvent(eventId, context)],
         () => "Stopped in the sandbox",

@@ -1,8 +1,6 @@
 import { startWhole } from "@todoke/testing/app/whole";
-import { buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
-import { expect, onTestFinished, test } from "vitest";
-import { sendMessages, toMessage } from "../../src/system/producer.ts";
+import { expect, test } from "vitest";
 
 // A test counts the sweeper's runs, so no scheduled one may come between them.
 const whole = useWorld(() => startWhole({ auth: "token", sweepIntervalSeconds: 600 }));
@@ -58,26 +56,4 @@ test("the sandbox stops an event, and a reset deletes everything", async () => {
   });
   await ask("POST", "/sandbox/events", { count: 1 });
   await expect.poll(() => countOf("sent")).toBe(1);
-});
-
-test("the recovery demo's event stays pending, although a slow batch has a copy of it", async () => {
-  const { consumer, faults, messaging } = whole.system;
-  const queue = () => messaging.inspect(messaging.events);
-  await messaging.withShortPolls(consumer.pause());
-  // The batch with the demo's own event also has a copy.
-  const copies = Array.from({ length: 21 }, () => toMessage(JSON.stringify(buildOrder("copied"))));
-  await sendMessages(whole.system.clients.sqs, messaging.events.url, copies);
-  const slow = faults.add({
-    operation: "TransactWriteItems",
-    match: ({ phase, body }) => phase === "request" && body.includes("DEMO-"),
-    times: 1,
-    fault: { kind: "delay", milliseconds: 4_000 },
-  });
-  onTestFinished(slow.remove);
-  const refused = ask("POST", "/sandbox/refuse", {});
-  await expect.poll(() => queue().ready).toBe(22);
-  consumer.resume();
-  expect((await refused).event).toMatchObject({ event_id: "copied", state: "pending" });
-  await expect.poll(queue).toEqual({ ready: 0, delayed: 0, inflight: 0 });
-  expect((await ask("GET", "/events/copied")).event.state).toBe("pending");
 });
