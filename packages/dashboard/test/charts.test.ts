@@ -1,8 +1,8 @@
 import type { Figures, Metrics } from "@todoke/operations/contract";
 import type { Locator, Page } from "playwright-core";
 import { beforeAll, expect, test } from "vitest";
-import { order, recorded, send, useSystem } from "./system.ts";
-import { type Looks, open, says, useBrowser } from "./visit.ts";
+import { act, order, recorded, send, useSystem } from "./system.ts";
+import { type Looks, open, pauseClock, says, useBrowser } from "./visit.ts";
 
 useSystem();
 useBrowser();
@@ -170,4 +170,35 @@ test("a chosen range stays, and has one bar for each minute", async () => {
   const bars = page.getByRole("region", { name: "Recorded and sent" }).locator(".bar");
   // The current minute has a bar too. The next one may begin during the request.
   await expect.poll(() => bars.count()).toBeOneOf([16, 17]);
+});
+
+test("the heading of events without a notification does not read like an outage", async () => {
+  const overview = await act("GET", "/overview");
+  const publishing = { state: "idle", finished_per_minute: 0 };
+  const pipeline = { ...overview.pipeline, publishing, recorded_per_minute: 3 };
+  const page = await open("/system");
+  const json = { ...overview, causes: [], unanswered: [], pipeline };
+  await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
+  await page.goto("/");
+  await says(page.locator(".page-head-title"), /^No problems\. Events are being recorded\.$/);
+});
+
+test.for([31, -31])("the charts load if this device's clock is %i days off", async (days) => {
+  const page = await open("/system");
+  const statuses: number[] = [];
+  page.on("response", (response) => {
+    if (response.url().includes("/metrics")) statuses.push(response.status());
+  });
+  const moveClock = async () =>
+    page.clock.setSystemTime((await page.evaluate<number>("Date.now()")) + days * 86_400_000);
+  await moveClock();
+  await page.goto("/");
+  await page.getByRole("region", { name: "Recorded and sent" }).waitFor();
+  // No response has told the page of this move yet.
+  await pauseClock(page);
+  await moveClock();
+  const answered = page.waitForResponse(/metrics\?from=/);
+  await page.getByText("15 minutes").click();
+  await answered;
+  expect(new Set(statuses)).toEqual(new Set([200]));
 });

@@ -32,6 +32,11 @@ test("every Japanese text is translated", () => {
   ).toEqual([]);
 });
 
+test("no text calls a state by its value in the API", () => {
+  const texts = [...flatten(en), ...flatten(ja)].map(([, text]) => text);
+  expect(texts.filter((text) => /\b(stale|parked)\b/i.test(text))).toEqual([]);
+});
+
 test("every problem code has a text", () => {
   expect(Object.keys(en.problems)).toEqual(expect.arrayContaining(Object.keys(problemCodes)));
 });

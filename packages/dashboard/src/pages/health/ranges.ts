@@ -2,7 +2,7 @@
 
 import type { Metrics } from "@todoke/operations/contract";
 import { createEffect, createSignal } from "solid-js";
-import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
+import { api, sendCountRequest, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { HOUR_MILLISECONDS, MINUTE_MILLISECONDS } from "../../text/durations.ts";
 
@@ -56,6 +56,19 @@ function fitRangeToData(hour: Metrics): Metrics & { range: Range } {
   return { ...hour, range, from, points: hour.points.filter(({ at }) => at >= from) };
 }
 
+/**
+ * The range ends at the API's time, so its start must come from the same clock. The page does not
+ * know that clock before its first response, or after the Sandbox has moved it.
+ *
+ * @returns undefined for the ranges that are the API's defaults
+ */
+async function fetchRangeStart(range: Range, signal: AbortSignal): Promise<string | undefined> {
+  if (range === "hour" || range === "day") return undefined;
+  // This route reads nothing from AWS.
+  const { read_at } = await sendCountRequest(api.me.$get({}, withAbortSignal(signal)));
+  return new Date(computeRangeStart(range, Date.parse(read_at))).toISOString();
+}
+
 /** The user's choice lasts while they visit other pages. */
 const [chosen, setRange] = createSignal<Range>();
 
@@ -69,10 +82,8 @@ export function createMetrics() {
     async (signal): Promise<RangeMetrics> => {
       const range = chosen();
       const requestedRange = range ?? "hour";
-      const query = {
-        from: new Date(computeRangeStart(requestedRange, now())).toISOString(),
-        step: chooseStep(requestedRange),
-      } as const;
+      const from = await fetchRangeStart(requestedRange, signal);
+      const query = { from, step: chooseStep(requestedRange) } as const;
       const response = await sendRequest(api.metrics.$get({ query }, withAbortSignal(signal)));
       const shown = range ? { ...response, range } : fitRangeToData(response);
       return { ...shown, totalRange: requestedRange };

@@ -22,7 +22,7 @@ export const words = {
         },
         swept: {
           title: "The sweeper republishes it",
-          text: "This scheduled function republishes stale pending events, and only then sets their TTL.",
+          text: "This scheduled function republishes overdue events, and only then sets their TTL.",
         },
       },
       moving: "The clock advances until it is due …",
