@@ -41,6 +41,8 @@ export interface Subscription extends Filter {
   readonly own: boolean;
   /** Made by the `subscribe` of another component, which has its own undelivered queue. */
   readonly isOfOtherComponent: boolean;
+  /** The role may not read its queue's tags. That is usual for the queue of another app. */
+  readonly areTagsDenied?: boolean;
   /** Only for a subscriber of this component: the inboxes of the others cannot be read. */
   readonly inbox?: string | undefined;
   readonly timeoutSeconds?: number | undefined;
@@ -65,7 +67,8 @@ export async function listSubscriptions(
     .flatMap(({ Subscriptions = [] }) => Subscriptions)
     .map(async ({ Protocol: protocol = "", Endpoint: endpoint = "", SubscriptionArn = "" }) => {
       const queueUrl = protocol === "sqs" ? toQueueUrl(endpoint, context) : undefined;
-      const tags = queueUrl === undefined ? {} : await readTags(queueUrl, context, isFresh);
+      const read = queueUrl === undefined ? {} : await readTags(queueUrl, context, isFresh);
+      const tags = read === "denied" ? {} : read;
       if (HIDDEN_TAG in tags) return [];
       const { Ops } = context.tables;
       const own = SUBSCRIBER_TAG in tags && (tags[OPS_TAG] ?? Ops) === Ops;
@@ -78,6 +81,7 @@ export async function listSubscriptions(
         queueUrl,
         own,
         isOfOtherComponent: SUBSCRIBER_TAG in tags && !own,
+        ...(read === "denied" && { areTagsDenied: true }),
         inbox: own ? tags[INBOX_TAG] : undefined,
         timeoutSeconds: Number(tags[TIMEOUT_TAG]) || undefined,
         typesTag,
@@ -100,6 +104,14 @@ export async function listSubscriptions(
     .toSorted((a, b) => a.name.localeCompare(b.name));
 }
 
+/**
+ * If SQS denies the role its own queues too, the component's subscribers look like those of other
+ * apps. For a component that has deployed subscribers, such a list does not prove that they are
+ * gone, or that they retry nothing.
+ */
+export const mayHideOwnSubscribers = (subscriptions: readonly Subscription[]): boolean =>
+  subscriptions.some(({ areTagsDenied }) => areTagsDenied) && !subscriptions.some(({ own }) => own);
+
 function toQueueUrl(arn: string, { topicArn, queues }: Context): string | undefined {
   const regionAndAccountOf = (resourceArn: string) => resourceArn.split(":").slice(3, 5).join();
   if (regionAndAccountOf(arn) !== regionAndAccountOf(topicArn)) return undefined;
@@ -115,7 +127,7 @@ async function readTags(
   QueueUrl: string,
   { sqs, clock }: Context,
   isFresh: boolean,
-): Promise<Record<string, string>> {
+): Promise<Record<string, string> | "denied"> {
   const cached = isFresh ? undefined : tagCache.get(QueueUrl);
   if (cached && clock() - cached.readAt < TAG_CACHE_MILLISECONDS) return cached.tags;
   try {
@@ -123,7 +135,8 @@ async function readTags(
     tagCache.set(QueueUrl, { readAt: clock(), tags });
     return tags;
   } catch (error) {
-    if (/AccessDenied|DoesNotExist|NonExistent/.test(errorName(error))) return {};
+    if (/AccessDenied/.test(errorName(error))) return "denied";
+    if (/DoesNotExist|NonExistent/.test(errorName(error))) return {};
     throw error;
   }
 }

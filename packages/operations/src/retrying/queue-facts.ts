@@ -49,6 +49,8 @@ export interface TopicFacts {
   readonly inboxes: readonly string[];
   /** Another component has a subscriber on this topic, and so publishes there too. */
   readonly hasOtherComponent?: boolean;
+  /** Subscribers are deployed, but SQS has denied the tags that tell which subscriptions are theirs. */
+  readonly hidesSubscribers?: boolean;
 }
 
 export interface SubscriptionFacts

@@ -1,9 +1,14 @@
 // A "reader" is a function that reads a queue, and so can have retrying events: the consumer, or a
 // subscriber.
 import type { QueueReader } from "@todoke/core/ops/kinds";
+import { listSubscriberInboxes } from "@todoke/core/ops/subscribers";
 import type { OperationsContext } from "../base/context.ts";
 import { withDeadline } from "../base/deadline.ts";
-import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
+import {
+  listSubscriptions,
+  mayHideOwnSubscribers,
+  type Subscription,
+} from "../base/subscriptions.ts";
 
 /** The consumer or a subscriber, with its queue. */
 export interface Reader {
@@ -25,12 +30,16 @@ export const createConsumerReader = ({ queues }: OperationsContext): Reader => (
   queueUrl: queues.events,
 });
 
-/** @returns the subscribers that `subscribe` has made, or undefined if SNS or SQS does not answer */
+/** @returns the subscribers that `subscribe` has made, or undefined if SNS or SQS does not name them */
 export async function listOwnSubscriptions(
   context: OperationsContext,
 ): Promise<Subscription[] | undefined> {
   const listing = withDeadline(OPTIONAL_READ_MILLISECONDS, "SNS", listSubscriptions(context));
-  return (await listing.catch(() => undefined))?.filter(({ own }) => own);
+  const subscriptions = await listing.catch(() => undefined);
+  if (subscriptions === undefined) return undefined;
+  const isUnknown =
+    mayHideOwnSubscribers(subscriptions) && (await listSubscriberInboxes(context)).length > 0;
+  return isUnknown ? undefined : subscriptions.filter(({ own }) => own);
 }
 
 /** Only the subscribers that `subscribe` has made can write retry rows. */

@@ -7,7 +7,11 @@ import {
 } from "@todoke/core/ops/subscribers";
 import { toDeliverySettings } from "@todoke/core/subscriber/delivery";
 import type { HealthContext } from "../../base/context.ts";
-import { listSubscriptions, type Subscription } from "../../base/subscriptions.ts";
+import {
+  listSubscriptions,
+  mayHideOwnSubscribers,
+  type Subscription,
+} from "../../base/subscriptions.ts";
 import type { Groups } from "../../dead-letters/groups.ts";
 import type { QueueFacts, SubscriptionFacts, TopicFacts } from "../../retrying/queue-facts.ts";
 import { readQueueContent } from "./queues.ts";
@@ -69,6 +73,7 @@ export async function readTopic(
       subscriptions: results.map(({ subscription }) => subscription),
       inboxes,
       hasOtherComponent: subscriptions.some(({ isOfOtherComponent }) => isOfOtherComponent),
+      hidesSubscribers: inboxes.length > 0 && mayHideOwnSubscribers(subscriptions),
     },
     queues: results.flatMap(({ queue }) => queue ?? []),
   };

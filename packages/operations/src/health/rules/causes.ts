@@ -353,8 +353,11 @@ function describeSubscribers({
   subscriberQueues,
   probed,
   unfinishedChecks,
+  unanswered,
 }: Situation): c.Cause[] {
-  const missingCauses = (topic ? findMissingSubscribers(topic) : []).map(
+  // If SQS denies the component's other queues too, the role is at fault, and no subscriber is gone.
+  const isDenied = topic?.hidesSubscribers && unanswered.includes("SQS");
+  const missingCauses = (topic && !isDenied ? findMissingSubscribers(topic) : []).map(
     (subscriber): c.Cause => ({ code: "subscriber_missing", severity: "critical", subscriber }),
   );
   const causesOfQueues = subscriberQueues.flatMap((queue) => {

@@ -40,6 +40,7 @@ export function judgeOverview(
   const last_event_at = findLastEventTime(facts);
   const unanswered = new Set(facts.unanswered);
   if (!probed.isKnown) unanswered.add("Lambda");
+  const knowsSubscribers = topic !== undefined && !topic.hidesSubscribers;
   const compared = compareSubscribers(facts);
   const causes = findCauses({
     ...facts,
@@ -79,10 +80,10 @@ export function judgeOverview(
     ),
     consumer: facts.consumer,
     backlog,
-    retrying: topic && countRetrying(queues),
+    retrying: knowsSubscribers ? countRetrying(queues) : undefined,
     retrying_by: {
       consumer: countRetrying([eventQueue]),
-      subscribers: topic && countRetrying(otherQueues),
+      subscribers: knowsSubscribers ? countRetrying(otherQueues) : undefined,
       redriven: consumerQueue.rows.filter(({ redriven }) => redriven).length || undefined,
     },
     sweeper,

@@ -100,7 +100,7 @@ export function buildQueueSample(
     // Leaving them out a second time would hide those in flight.
     isAnswering: isAnswering && !heldInTotal.holdsGroup,
     taken: in_flight,
-    retrying: rows.length,
+    retrying: queue.retries.isUnread ? undefined : rows.length,
     finishedAt: report.finished_at,
     isFailing: failures.length > 0,
     failedEarlier: countRetryMessages(failures) - countRetryMessages(failuresSinceProgress),
