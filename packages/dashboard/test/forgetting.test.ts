@@ -1,11 +1,11 @@
 import { startWeb } from "@todoke/local/web/web";
 import { buildFailure, buildSentRow, putFailures, putRows } from "@todoke/testing/fill";
-import type { Page } from "playwright-core";
+import type { Page, Route } from "playwright-core";
 import { beforeEach, expect, inject, onTestFinished, test } from "vitest";
 import { act, system, useSystem } from "./system.ts";
 import { confirm, heading, open, says, textOf, useBrowser } from "./visit.ts";
 
-// What the page must no longer show after a change of user, or after an erasure.
+// What the page must no longer show without a valid token, after a change of user, or after an erasure.
 
 useSystem();
 useBrowser();
@@ -31,6 +31,21 @@ async function openWithTokens(path: string) {
   return { page, signIn, tokens: web.tokens };
 }
 
+function refuseAsExpired(route: Route): Promise<void> {
+  const json = { status: 401, code: "token_expired", title: "Expired" };
+  return route.fulfill({ status: 401, contentType: "application/problem+json", json });
+}
+
+/** Whether an element or an object of the page has this text. The browser collects garbage first. */
+async function holds(page: Page, text: string): Promise<boolean> {
+  const session = await page.context().newCDPSession(page);
+  let heap = "";
+  session.on("HeapProfiler.addHeapSnapshotChunk", ({ chunk }) => (heap += chunk));
+  await session.send("HeapProfiler.takeHeapSnapshot");
+  await session.detach();
+  return heap.includes(text) || (await page.content()).includes(text);
+}
+
 async function search(page: Page): Promise<void> {
   await page.getByLabel("Value", { exact: true }).fill(EMAIL);
   await page.keyboard.press("Enter");
@@ -47,30 +62,127 @@ test("a viewer who signs in after an admin sees nothing that the admin has loade
   const mayAnswerMe = Promise.withResolvers<void>();
   await page.route("**/api/v1/**", async (route) => {
     if (route.request().headers()["x-ops-token"] === tokens.admin) {
-      const json = { status: 401, code: "token_expired", title: "Expired" };
-      return route.fulfill({ status: 401, contentType: "application/problem+json", json });
+      return refuseAsExpired(route);
     }
     if (route.request().url().endsWith("/me")) await mayAnswerMe.promise;
     return route.continue();
   });
-  await page.getByRole("button", { name: "Refresh" }).click();
-  await says(page.getByRole("dialog"), "Your token has expired");
+  // A dialog pauses the updates, and the page still notices.
+  await page.getByRole("button", { name: "Settings" }).click();
+  await page.clock.fastForward(61_000);
+  await says(main(page), "Your token has expired");
   const isAccepted = page.waitForResponse((response) => response.ok());
   await signIn(tokens.viewer);
   await (await isAccepted).finished();
   // The token works, but it is not known yet whose it is.
-  await says(page.locator("body"), "Overview");
-  expect(await page.getByRole("dialog").count()).toBe(1);
+  expect(await textOf(heading(page))).toBe("Sign in");
 
   mayAnswerMe.resolve();
   await expect.poll(() => textOf(page.locator(".who")).catch(String)).toMatch("viewer");
   expect(await textOf(main(page))).not.toContain(EMAIL);
 });
 
-test("a page that the browser restores whole is loaded again", async () => {
+test("signing out ends access in every tab, also in one that is frozen or not loaded", async () => {
+  const failure = buildFailure("wrong", EMAIL);
+  await putFailures(system.clients.dynamodb, [failure]);
+  const { page, signIn, tokens } = await openWithTokens("/events/hers");
+  await signIn(tokens.admin);
+  await says(main(page), EMAIL);
+  /** The browser copies the session storage into such a tab, as into a duplicated one. */
+  async function openFromPage(path: string): Promise<Page> {
+    const opened = page.waitForEvent("popup");
+    await page.evaluate(`void open("${path}")`);
+    await says(main(await opened), EMAIL);
+    return opened;
+  }
+  const editing = await openFromPage(`/dead-letters/${failure.id}`);
+  await editing.getByRole("button", { name: "Correct" }).click();
+  await editing.getByRole("dialog").getByLabel("Message").pressSequentially("edited");
+  const questions: string[] = [];
+  editing.on("dialog", (dialog) => questions.push(dialog.type()) && dialog.dismiss());
+  const frozen = await openFromPage("/events/hers");
+  const lifecycle = await page.context().newCDPSession(frozen);
+  await lifecycle.send("Page.setWebLifecycleState", { state: "frozen" });
+  // Like a discarded tab, this one keeps its session storage, and runs no script of the dashboard.
+  const unloaded = await openFromPage("/events/hers");
+  await unloaded.goto("about:blank");
+  const separate = await page.context().newPage();
+  await separate.goto(page.url());
+  await separate.getByLabel("Token").fill(String(tokens.operator));
+  await separate.keyboard.press("Enter");
+  await says(main(separate), EMAIL);
+
+  const tokensSent: unknown[] = [];
+  await page.getByRole("button", { name: "Settings" }).click();
+  await page.getByRole("button", { name: "Sign out" }).click();
+  await page.getByLabel("Token").waitFor();
+  // A new sign-in must not bring the other tabs' tokens back.
+  await signIn(tokens.viewer);
+  await says(page.locator(".who"), "viewer");
+  unloaded.on("request", (request) => tokensSent.push(request.headers()["x-ops-token"]));
+  await lifecycle.send("Page.setWebLifecycleState", { state: "active" });
+  await unloaded.goBack();
+  for (const tab of [editing, frozen, unloaded, separate]) {
+    await tab.getByText("Enter your token").waitFor();
+    expect(await tab.content()).not.toContain(EMAIL);
+    expect(await tab.evaluate("sessionStorage.getItem('todoke.token')")).toBeNull();
+  }
+  expect([questions, tokensSent.filter(Boolean)]).toEqual([[], []]);
+});
+
+test("an expired token leaves no payload in the page, and the typed edits return", async () => {
+  const failure = { ...buildFailure("wrong", EMAIL), detail: `${EMAIL} is not a customer` };
+  await putFailures(system.clients.dynamodb, [failure]);
+  // The list stays in the cache for Back, and the overview has the error too.
+  const { page, signIn, tokens } = await openWithTokens("/dead-letters");
+  await signIn(tokens.admin);
+  await main(page).getByRole("link", { name: "wrong" }).click();
+  await page.getByRole("button", { name: "Correct" }).click();
+  const message = page.getByRole("dialog").getByLabel("Message");
+  await message.press("Control+Home");
+  await message.pressSequentially("first ");
+  await message.press("Control+End");
+  await message.pressSequentially(" last");
+  await page.getByLabel("Reason").fill("Half a sentence");
+  const typed = await message.inputValue();
+  expect(await holds(page, EMAIL)).toBe(true);
+
+  // This response is still on its way when the token expires.
+  const slow = Promise.withResolvers<Route>();
+  await page.route("**/api/v1/overview?*", slow.resolve, { times: 1 });
+  const refreshBehindDialog = () =>
+    page.evaluate(`document.querySelector(".page-head-status .button").click()`);
+  await refreshBehindDialog();
+  const slowRoute = await slow.promise;
+  const response = await slowRoute.fetch();
+  expect(await response.text()).toContain(EMAIL);
+  await page.route("**/api/v1/**", refuseAsExpired);
+  await refreshBehindDialog();
+  await says(main(page), "Your token has expired");
+  await slowRoute.fulfill({ response });
+  await (await slowRoute.request().response())?.finished();
+  // Playwright keeps a stack trace for each timer, such as a request's timeout, and so the old page.
+  await page.clock.fastForward(31_000);
+  expect(await holds(page, EMAIL)).toBe(false);
+  expect(await page.title()).toBe("Sign in – Todoke");
+
+  await page.unrouteAll();
+  await signIn(tokens.admin);
+  await says(page.locator(".toast"), "Open the dialog again");
+  await page.getByRole("button", { name: "Correct" }).click();
+  expect(await message.inputValue()).toBe(typed);
+  expect(await page.getByLabel("Reason").inputValue()).toBe("Half a sentence");
+});
+
+test("a page that the browser restores whole is emptied at once, and loaded again", async () => {
   const page = await open("/events/hers");
+  await says(main(page), EMAIL);
   const reloaded = page.waitForEvent("load");
-  await page.evaluate(`dispatchEvent(new PageTransitionEvent("pageshow", { persisted: true }))`);
+  const textBeforePaint = await page.evaluate(`
+    dispatchEvent(new PageTransitionEvent("pageshow", { persisted: true }));
+    Promise.resolve().then(() => document.querySelector("#todoke").textContent);
+  `);
+  expect(textBeforePaint).toBe("");
   await reloaded;
   await says(heading(page), "hers");
 });

@@ -142,13 +142,18 @@ test("a user signs in with a token, and typed text survives a second sign-in", a
   await expect.poll(() => page.getByLabel("To whom").inputValue()).toBe("Mailer");
   await page.getByLabel("To whom").selectOption("All subscribers");
   await says(page.locator(".whom"), "Mailer: skips it");
-  hashes.length = 0; // The preview is a POST too.
 
   known = "todoke_second";
   await page.getByRole("checkbox").check();
   await page.getByRole("button", { name: "Send again", exact: true }).click();
   await enter("todoke_second");
+  await page.getByRole("button", { name: "Send again …" }).click();
   expect(await page.getByLabel("Reason").inputValue()).toBe("Half a sentence");
+  await expect.poll(() => page.getByLabel("To whom").inputValue()).toBe("Mailer");
+  await page.getByLabel("To whom").selectOption("All subscribers");
+  await says(page.locator(".whom"), "Mailer: skips it");
+  await page.getByRole("checkbox").check();
+  hashes.length = 0; // The preview is a POST too.
   await page.getByRole("button", { name: "Send again", exact: true }).click();
   await says(page.getByRole("main"), "Half a sentence");
   expect(hashes).toHaveLength(2);

@@ -95,12 +95,14 @@ interface Schedule {
   readonly hasFailed: () => boolean;
   /** Multiplies each pause, also the short ones after an action or an error. */
   readonly slowdown?: () => number;
+  /** Only a hidden tab pauses it. */
+  readonly ignoresPauses?: boolean;
 }
 
 /** Calls `work` at once, and again some seconds after it has ended, never twice at a time. */
 export function createPolling(
   work: () => Promise<void>,
-  { everySeconds, hasFailed, slowdown = () => 1 }: Schedule,
+  { everySeconds, hasFailed, slowdown = () => 1, ignoresPauses }: Schedule,
 ): () => Promise<void> {
   const [endedAt, setEndedAt] = createSignal<number>();
   let working: Promise<void> | undefined;
@@ -122,7 +124,8 @@ export function createPolling(
   }
   const seconds = createMemo(() => {
     if (hasFailed() || reach.silent()) return visible() ? RETRY_SECONDS : undefined;
-    if (paused() || everySeconds() === undefined) return undefined;
+    const isPaused = ignoresPauses ? !visible() : paused();
+    if (isPaused || everySeconds() === undefined) return undefined;
     return boosted() ? BOOSTED_SECONDS : everySeconds();
   });
   createEffect(
@@ -165,11 +168,13 @@ export interface Polled<T> extends Readonly<PollState<T>> {
  *
  * @param name under which Back and Forward restore the last response. Undefined for one that has a
  *   payload, because a colleague may erase that meanwhile.
+ * @param options.isHeartbeat the response has no figures, and is polled whenever the tab is visible
  */
 export function createPolled<T extends object>(
   name: string | undefined,
   fetchData: (signal: AbortSignal) => Promise<T>,
   everySeconds: number | "once" | ((response: T | undefined) => number) = POLL_SECONDS,
+  { isHeartbeat = false } = {},
 ): Polled<T> {
   const create = () =>
     createStore<PollState<T>>({ data: undefined, error: undefined, asking: false, at: 0 });
@@ -180,6 +185,7 @@ export function createPolled<T extends object>(
     setState((draft) => void Object.assign(draft, changes));
   const take = (data: T) =>
     setState(reconcile({ data, error: undefined, asking: false, at: Date.now() }));
+  const hasFailed = () => state.error !== undefined;
   const run = createPolling(
     async () => {
       change({ asking: true });
@@ -194,7 +200,8 @@ export function createPolled<T extends object>(
         if (typeof everySeconds === "function") return everySeconds(state.data);
         return everySeconds === "once" ? undefined : everySeconds;
       },
-      hasFailed: () => state.error !== undefined,
+      hasFailed,
+      ignoresPauses: isHeartbeat,
     },
   );
   return {

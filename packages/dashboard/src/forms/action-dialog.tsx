@@ -1,7 +1,7 @@
 import { useBeforeLeave } from "@solidjs/router";
 import type { JSX } from "@solidjs/web";
 import type { Role } from "@todoke/operations/contract";
-import { createSignal, onSettled, Show } from "solid-js";
+import { createSignal, onSettled, Show, untrack } from "solid-js";
 import { ActionFailure } from "../components/action-failure.tsx";
 import { Button } from "../components/button.tsx";
 import type { IconName } from "../components/icon.tsx";
@@ -10,6 +10,7 @@ import type { Toast } from "../state/toasts.ts";
 import { isConfirmed } from "../text/confirmation.ts";
 import { number, t } from "../text/text.ts";
 import { type AskToLeave, Dialog } from "./dialog.tsx";
+import { keepDraft } from "./drafts.ts";
 import { TextArea, TextField } from "./fields.tsx";
 
 const REASON_MIN = 3;
@@ -41,7 +42,11 @@ export function ActionDialog(props: {
   onClose: () => void;
   children?: JSX.Element;
 }): JSX.Element {
-  const [reason, setReason] = createSignal("");
+  const keptReason = keepDraft(
+    untrack(() => props.title),
+    (): string | undefined => reason() || undefined,
+  );
+  const [reason, setReason] = createSignal(keptReason ?? "");
   const sender = createActionSender();
   const charactersLeft = () => REASON_MAX - reason().length;
   const [typedPhrase, setTypedPhrase] = createSignal("");

@@ -1,11 +1,12 @@
 import type { JSX } from "@solidjs/web";
 import { For, Show } from "solid-js";
-import { readToken, storeToken } from "../api/client.ts";
+import { readToken } from "../api/token.ts";
 import { Button } from "../components/button.tsx";
 import { Dialog } from "../forms/dialog.tsx";
 import { Checkbox, Segments } from "../forms/fields.tsx";
 import { choices, settings, updateSettings } from "../settings/settings.ts";
 import { shortcuts } from "../state/keyboard.ts";
+import { signOut } from "../state/session.ts";
 import { t } from "../text/text.ts";
 
 export function SettingsDialog(props: { onClose: () => void }): JSX.Element {
@@ -50,15 +51,7 @@ export function SettingsDialog(props: { onClose: () => void }): JSX.Element {
       </Checkbox>
       <Show when={readToken()}>
         <div class="line dialog-actions">
-          <Button
-            onPress={() => {
-              storeToken(null);
-              // Reloading drops all data that was loaded with the token.
-              location.reload();
-            }}
-          >
-            {t().frame.signOut}
-          </Button>
+          <Button onPress={signOut}>{t().frame.signOut}</Button>
         </div>
       </Show>
     </Dialog>

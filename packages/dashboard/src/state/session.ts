@@ -1,9 +1,11 @@
-import type { Me, Role } from "@todoke/operations/contract";
+import type { Me, Overview, Role } from "@todoke/operations/contract";
 import { createEffect, createMemo, createRoot, createSignal, onSettled } from "solid-js";
 import { clearCache } from "../api/cache.ts";
 import { api, type SignedOut, sendRequest, signedOut, withAbortSignal } from "../api/client.ts";
 import { createPolled, POLL_SECONDS } from "../api/live.ts";
+import { onSignOutInOtherTab, removeTokenFromAllTabs } from "../api/token.ts";
 import { t } from "../text/text.ts";
+import { dismissAllToasts } from "./toasts.ts";
 
 /** The pause between two polls of the overview while only badges and banners show it. */
 const BADGE_SECONDS = 30;
@@ -16,15 +18,26 @@ const [followers, setFollowers] = createSignal(0);
 const [signInReason, setSignInReason] = createRoot(() =>
   createSignal<SignedOut | undefined>((previous) => signedOut() ?? previous),
 );
-/** The name or the role is not the one with which this page has loaded its data. */
-const [hasUserChanged, setUserChanged] = createSignal(false);
+/** The page must show nothing any more, and load again. That drops all that it has in memory. */
+const [hasSessionEnded, setSessionEnded] = createSignal(false);
 
-export { hasUserChanged, signInReason };
+export { hasSessionEnded, signInReason };
+
+const endSession = (): void => void setSessionEnded(true);
+
+export function signOut(): void {
+  removeTokenFromAllTabs();
+  endSession();
+}
+
+onSignOutInOtherTab(endSession);
+// The browser can restore a whole earlier page, from before a sign-out or an erasure.
+addEventListener("pageshow", ({ persisted }) => persisted && endSession());
 
 async function fetchUser(signal: AbortSignal): Promise<Me> {
   const user = await sendRequest(api.me.$get({}, withAbortSignal(signal)));
   const { name, role } = me.data ?? user;
-  if (name !== user.name || role !== user.role) setUserChanged(true);
+  if (name !== user.name || role !== user.role) endSession();
   setSignInReason(signedOut());
   return user;
 }
@@ -33,8 +46,11 @@ async function fetchUser(signal: AbortSignal): Promise<Me> {
 // page's own requests.
 
 export const { me, overview } = createRoot(() => ({
-  /** The user and the stage. */
-  me: createPolled("me", fetchUser, 60),
+  /**
+   * The user and the stage. Without this request, a page whose updates are paused would not notice
+   * that its token has expired. It reads nothing from AWS.
+   */
+  me: createPolled("me", fetchUser, 60, { isHeartbeat: true }),
   /** For the overview, the badges and the banners. */
   overview: createPolled(
     "overview",
@@ -43,6 +59,24 @@ export const { me, overview } = createRoot(() => ({
     () => (followers() > 0 ? POLL_SECONDS : BADGE_SECONDS),
   ),
 }));
+
+// Gate removes the pages when the API refuses the token, and this removes what outlives them. It
+// runs again if a slow response brings the overview back.
+createRoot(() =>
+  createEffect(
+    () => (signedOut() ? { at: overview.at } : undefined),
+    (refused) => {
+      if (!refused) return;
+      clearCache();
+      dismissAllToasts();
+      overview.forget();
+    },
+  ),
+);
+
+/** The overview for counts, which are unknown while its request fails. */
+export const readCurrentOverview = (): Overview | undefined =>
+  overview.error ? undefined : overview.data;
 
 /** After an erasure. The overview can hold the erased value too, in the text of an error. */
 export function forgetResponses(): void {

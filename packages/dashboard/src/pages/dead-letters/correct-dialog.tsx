@@ -6,8 +6,10 @@ import { Button } from "../../components/button.tsx";
 import { ProblemNote } from "../../components/loaded.tsx";
 import { Pill } from "../../components/pill.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
+import { keepDraft } from "../../forms/drafts.ts";
 import { Checkbox, TextArea } from "../../forms/fields.tsx";
 import { describeReason } from "../../rows/dead-letter-table.tsx";
+import { applyEdits, type Edit, findEdits } from "../../text/edits.ts";
 import { splitSnsEnvelope, toEditableBody } from "../../text/message-body.ts";
 import { t } from "../../text/text.ts";
 import { toJobToast } from "../activity/jobs.tsx";
@@ -48,8 +50,13 @@ export function CorrectDialog(props: {
   const param = { message_id: encodeURIComponent(message_id) };
 
   // In a body from SNS, the operator edits either the payload or the whole envelope.
+  const draft = keepDraft(`correction of ${revision}`, (): Edit[] | undefined =>
+    body() === stored ? undefined : findEdits(stored, body()),
+  );
   const [isWhole, setWhole] = createSignal(false);
-  const [editable, setEditable] = createSignal(toEditableBody(stored, "payload"));
+  const [editable, setEditable] = createSignal(
+    toEditableBody(draft ? applyEdits(stored, draft) : stored, "payload"),
+  );
   const [text, setText] = createSignal(untrack(editable).text);
   const body = createMemo(() => editable().toBody(text()));
   const isSns = createMemo(() => splitSnsEnvelope(body()) !== undefined);

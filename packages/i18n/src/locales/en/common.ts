@@ -131,6 +131,7 @@ export const words = {
       turnOff: "Stop automatic updates",
       turnOn: "Update automatically",
       answered: (at: string) => `answered at ${at}`,
+      asOf: (at: string) => `Data from ${at}`,
     },
     offline: (at: string) => `This device is offline. The data shown is from ${at}.`,
     silent: (at: string) => `The API does not answer. The data shown is from ${at}.`,
@@ -176,11 +177,13 @@ export const words = {
       "The API does not know this token. Paste only the token, without quotes or other words.",
     expired: "Your token has expired.",
     label: "Token",
-    hint: "Ask the administrator of this stage for one. It is kept until you close this tab.",
+    hint: "Ask the administrator of this stage for one. It is kept until you sign out or close this tab.",
     invalid: (character: string) =>
       `This text contains ${character}, which no token has. Paste only the token.`,
     tooLong: "The server has refused this token because it is too long. Paste only the token.",
-    resume: "If you sign in as the same user, your open page and your input are kept.",
+    resume:
+      "If you sign in as the same user, you return to your page. A reason or a correction that you were typing is kept.",
+    reopen: "Open the dialog again to continue with what you have typed.",
   },
   silent: {
     title: "The API does not answer",
