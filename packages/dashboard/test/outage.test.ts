@@ -3,12 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { SetQueueAttributesCommand } from "@aws-sdk/client-sqs";
+import { type Call, createErrorResponse, type Service } from "@todoke/local/faults/wire";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
 import { app, appFile } from "@todoke/testing/app/app";
 import type { Page } from "playwright-core";
-import { afterAll, afterEach, expect, test } from "vitest";
+import { afterAll, afterEach, expect, onTestFinished, test } from "vitest";
 import { act, recorded, send, system, useSystem } from "./system.ts";
-import { confirm, open, textOf, updatesTo, useBrowser, verdict } from "./visit.ts";
+import { confirm, open, says, textOf, updatesTo, useBrowser, verdict } from "./visit.ts";
 
 // Every fault here is real. The sweeper runs only when a test says so, so no sentence depends on it.
 
@@ -154,6 +155,90 @@ test("when DynamoDB stops answering, the figures are marked as old", async () =>
   expect(await textOf(page.getByRole("main"))).toMatch(/The figures below are from \d\d:\d\d/);
   expect(await page.locator(".live-on").count()).toBe(0);
   await updatesTo(verdict(page), healthy);
+});
+
+/** Denies the API the calls that match, as a role without that permission does. */
+function deny(service: Service, isDenied: (call: Call) => boolean = () => true): () => void {
+  const error = { status: 400, code: "AccessDeniedException", message: "Not authorized" };
+  const allow = system.gateway.onCall((call) =>
+    call.caller === system.functionNames.api && call.service === service && isDenied(call)
+      ? { kind: "answer", answer: createErrorResponse(service, error) }
+      : { kind: "pass" },
+  );
+  onTestFinished(allow);
+  return allow;
+}
+
+const main = (page: Page) => page.getByRole("main");
+const visit = (page: Page, name: string) =>
+  page.locator(".side").getByRole("link", { name }).click();
+
+test("without the API, no count of the pipeline or of a tab is 0", async () => {
+  for (const [path, counts] of [
+    ["/", ".pipeline"],
+    ["/events", ".counts"],
+    ["/sandbox", ".counts"],
+  ] as const) {
+    const page = await open(path);
+    await says(page.locator(counts), /Dead letters 0 .*Pending 0/);
+    await page.route("**/api/v1/**", (route) => route.abort());
+    await page.getByRole("button", { name: "Refresh" }).click();
+    await says(page.locator(counts), /^\D*Dead letters – \D*Pending –\D*$/);
+    await says(page.locator(".banners"), /The data shown is from \d\d:\d\d/);
+    await page.reload();
+    await says(main(page), /^The API does not answer The state of your events is unknown/);
+  }
+});
+
+test("each page says how old its data is, while DynamoDB is denied or updates are off", async () => {
+  const page = await open("/");
+  const dataTime = page.locator(".data-time");
+  for (const name of ["Events", "Types", "Subscribers", "Sweeper", "Activity", "Overview"]) {
+    await visit(page, name);
+    await page.getByRole("button", { name: "Refresh" }).click();
+    await expect.poll(() => page.locator(".skeleton, .data-time").count()).toBe(0);
+    const allow = deny("dynamodb");
+    await page.getByRole("button", { name: "Refresh" }).click();
+    await says(dataTime, /^Data from \d\d:\d\d:\d\d$/);
+    allow();
+  }
+
+  await visit(page, "Types");
+  await page.getByRole("button", { name: "Refresh" }).click();
+  await expect.poll(() => page.locator(".skeleton, .data-time").count()).toBe(0);
+  await page.locator(".live").click();
+  const top = (await page.getByRole("table").boundingBox())?.y;
+  await page.clock.fastForward(80_000);
+  await says(dataTime, /^Data from \d\d:\d\d:\d\d$/);
+  expect((await page.getByRole("table").boundingBox())?.y).toBe(top);
+});
+
+test("while SQS denies the API, what only SQS knows is a dash", async () => {
+  await sendOrders(1);
+  await expect.poll(async () => (await act("GET", "/type-figures")).items).not.toEqual([]);
+  deny("sqs");
+  // The API keeps the queues' tags for a minute.
+  system.clock.advance(61_000);
+  await system.sweeper.run();
+  const page = await open("/");
+  await says(verdict(page), "State unknown. SQS does not answer.");
+  await says(page.locator(".pipeline"), /^Queue SQS Unknown – waiting Retrying – /);
+  await says(page.locator(".stage").last(), /– waiting.* Retrying – .*Undelivered – /);
+  await page.goto("/retrying?reader=subscribers");
+  await says(page.locator(".list-total"), /^– Export/);
+  await visit(page, "Types");
+  const cells = page.getByRole("row", { name: "order.placed" }).getByRole("cell");
+  await says(cells.nth(4), /^–$/);
+});
+
+test("a subscriber whose retries cannot be read has no count of them", async () => {
+  const { subscribers, messaging } = system;
+  await messaging.withShortPolls(subscribers.Mailer?.pause() ?? expect.unreachable());
+  onTestFinished(() => subscribers.Mailer?.resume());
+  await sendOrders(1);
+  deny("dynamodb", ({ body }) => body.includes("subscriber retry"));
+  const page = await open("/subscribers");
+  await updatesTo(main(page), /Mailer .*Waiting 1 .*Retrying – /);
 });
 
 test("a consumer that cannot start is named before any event arrives", async () => {

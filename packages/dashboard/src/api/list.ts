@@ -4,6 +4,7 @@
 // Each poll reads the loaded pages from the top, and that answer is the only truth. A shown row
 // that it lacks is gone. A row of it that is not shown is new, and waits until `show` is called.
 import { createSignal, createStore, onCleanup, reconcile } from "solid-js";
+import { trackAge } from "./ages.ts";
 import { restoreOrCreate } from "./cache.ts";
 import { createPolling, onRefresh, POLL_SECONDS } from "./live.ts";
 import type { Position } from "./position.ts";
@@ -238,6 +239,8 @@ export function createList<Item extends Record<IdField, string>, IdField extends
     setWaitingReads((count) => count - 1);
   }
   const isLoading = () => waitingReads() > 0;
+  const hasFailed = () => list.error !== undefined;
+  trackAge({ receivedAt: () => list.polledAt, hasFailed });
 
   return {
     name,
@@ -246,7 +249,7 @@ export function createList<Item extends Record<IdField, string>, IdField extends
     isLoading,
     reload: createPolling(() => enqueue(poll), {
       everySeconds: () => everySeconds(list),
-      hasFailed: () => list.error !== undefined,
+      hasFailed,
       slowdown: () => Math.max(1, (countPolledPages() + pushedOutPages()) / PAGES_AT_FULL_RATE),
     }),
     more: async () => (isLoading() ? undefined : load(addPage)),

@@ -9,6 +9,7 @@ import {
   untrack,
 } from "solid-js";
 import { settings } from "../settings/settings.ts";
+import { trackAge } from "./ages.ts";
 import { restoreOrCreate } from "./cache.ts";
 import { reach, signedOut } from "./client.ts";
 
@@ -204,6 +205,7 @@ export function createPolled<T extends object>(
       ignoresPauses: isHeartbeat,
     },
   );
+  if (everySeconds !== "once" && !isHeartbeat) trackAge({ receivedAt: () => state.at, hasFailed });
   return {
     get data() {
       return state.data;

@@ -1,13 +1,14 @@
 import { useLocation } from "@solidjs/router";
 import type { JSX } from "@solidjs/web";
 import { For, Show } from "solid-js";
-import { reach } from "../api/client.ts";
+import { findOldestDataTime } from "../api/ages.ts";
+import { now, reach } from "../api/client.ts";
 import { refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { Icon } from "../components/icon.tsx";
 import { overview } from "../state/session.ts";
 import { dismissToast, toasts } from "../state/toasts.ts";
-import { clock, t } from "../text/text.ts";
+import { moment, t } from "../text/text.ts";
 import { keepOffControls } from "./toast-position.ts";
 
 const toastIcons = { good: "check", warn: "warning", bad: "stop" } as const;
@@ -46,7 +47,7 @@ export function Toasts(): JSX.Element {
 /** Warnings that appear on every page. */
 export function Banners(): JSX.Element {
   const route = useLocation();
-  const lastAnswerTime = () => clock(reach.answeredAt() ?? reach.silent()?.since ?? Date.now());
+  const dataTime = () => moment(findOldestDataTime() ?? now());
   // These two pages show the pause in their content.
   const sweeperPause = () =>
     !["/", "/sweeper"].includes(route.pathname) && overview.data?.sweeper.pause;
@@ -56,11 +57,7 @@ export function Banners(): JSX.Element {
       <Show when={reach.offline() || reach.silent()}>
         <div class="banner tone-bad" role="status">
           <Icon name="stop" />
-          <p>
-            {reach.offline()
-              ? t().frame.offline(lastAnswerTime())
-              : t().frame.silent(lastAnswerTime())}
-          </p>
+          <p>{reach.offline() ? t().frame.offline(dataTime()) : t().frame.silent(dataTime())}</p>
           <Button icon="refresh" small onPress={refresh}>
             {t().common.retry}
           </Button>

@@ -1,11 +1,12 @@
 import type { JSX } from "@solidjs/web";
 import { createEffect, onSettled, Show } from "solid-js";
+import { findOldestDataTime, hasOldData } from "../api/ages.ts";
 import { reach } from "../api/client.ts";
 import { paused, refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { settings, updateSettings } from "../settings/settings.ts";
 import { me, overview } from "../state/session.ts";
-import { clock, t } from "../text/text.ts";
+import { clock, moment, t } from "../text/text.ts";
 
 /** A page's heading, actions and live status. The heading gets the focus after navigation. */
 export function PageHead(props: {
@@ -50,6 +51,9 @@ export function PageHead(props: {
             <LiveSwitch />
           </Show>
           <Button icon="refresh" label={t().frame.refresh} look="quiet" onPress={refresh} />
+          <Show when={!props.manual && hasOldData() && findOldestDataTime()}>
+            {(at) => <p class="data-time">{t().frame.live.asOf(moment(at()))}</p>}
+          </Show>
         </div>
       </div>
     </div>

@@ -20,6 +20,14 @@ const LARGE_COUNT = 100;
 export const toExactCount = (count: number | undefined): Count | undefined =>
   count === undefined ? undefined : { count, capped: false };
 
+/**
+ * A count of which a part may not have been read. It is then a lower bound, and 0 says nothing.
+ */
+export function toPartialCount(count: number | undefined, lacksPart = false): Count | undefined {
+  if (!lacksPart) return toExactCount(count);
+  return count ? { count, capped: true } : undefined;
+}
+
 export function countTab(tab: Tab, sources: CountSources): TabCount | undefined {
   const count = readCounts(sources)[tab];
   return (
@@ -52,7 +60,8 @@ function readCounts({ overview, summary }: CountSources): Record<Tab, Count | un
     sent: summary?.inbox?.sent,
     no_notification: summary?.inbox?.no_notification,
     subscribersRetrying: overview?.retrying_by?.subscribers,
-    undelivered: toExactCount(overview?.undelivered),
+    // A notification is in the undelivered queue before it has a row.
+    undelivered: toPartialCount(overview?.undelivered, overview?.unanswered.includes("SQS")),
   };
 }
 

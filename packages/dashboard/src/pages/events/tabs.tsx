@@ -5,7 +5,7 @@ import { parseListFilter } from "../../rows/list-filter.ts";
 import { StateCounts } from "../../rows/state-counts.tsx";
 import { pollSummary } from "../../rows/summary.ts";
 import { formatTabName, type Tab } from "../../rows/tabs.ts";
-import { overview } from "../../state/session.ts";
+import { readCurrentOverview } from "../../state/session.ts";
 import { t } from "../../text/text.ts";
 import { parseEventFilter } from "./filter.ts";
 
@@ -32,7 +32,7 @@ export function EventsPage(props: { children?: JSX.Element }): JSX.Element {
         heading={name()}
       />
       <StateCounts
-        overview={overview.error ? undefined : overview.data}
+        overview={readCurrentOverview()}
         summary={summary()}
         current={tabs()}
         filter={parseListFilter(route.search)}

@@ -17,7 +17,7 @@ import {
   createActionSender,
   type IdempotencyHeader,
 } from "../../state/action.ts";
-import { followOverview, me, overview } from "../../state/session.ts";
+import { followOverview, me, readCurrentOverview } from "../../state/session.ts";
 import { duration, milliseconds, number, percent, t } from "../../text/text.ts";
 
 /** Sends events and injects faults into the local system. */
@@ -75,7 +75,7 @@ function SandboxPanels(): JSX.Element {
   followOverview();
   return (
     <>
-      <StateCounts overview={overview.data} summary={summary()} />
+      <StateCounts overview={readCurrentOverview()} summary={summary()} />
       <Loaded of={sandbox}>
         {(current) => (
           <div class="columns sandbox">

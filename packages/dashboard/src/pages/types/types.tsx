@@ -162,7 +162,13 @@ function TypeTable(props: { figures: TypeFigures; order: Order }): JSX.Element {
         <For each={names()}>
           {(name) => (
             <Show when={byName().get(name)}>
-              {(figures) => <TypeRow figures={figures()} from={props.figures.from} />}
+              {(figures) => (
+                <TypeRow
+                  figures={figures()}
+                  from={props.figures.from}
+                  lacksRetrying={props.figures.gaps.includes("retrying")}
+                />
+              )}
             </Show>
           )}
         </For>
