@@ -1,5 +1,6 @@
 // With the pauses of `todoke start`. The sweeper has no scheduled run here.
 import { readFileSync } from "node:fs";
+import { buildFailure, putFailures } from "@todoke/testing/fill";
 import { expect, test } from "vitest";
 import { act, appWithMailer, order, recorded, send, system, useSystem } from "./system.ts";
 import { open, says, updatesTo, useBrowser } from "./visit.ts";
@@ -46,12 +47,23 @@ test("the Sandbox makes a subscriber fail, until its notification is undelivered
   await expect.poll(() => stateOf("A")).toBe("handled");
 });
 
-test("it refuses an unknown subscriber, and a reset ends the failure", async () => {
+test("it refuses an unknown subscriber, and a reset ends the failure, each time with consent", async () => {
   await expect(act("PUT", "/sandbox", { failing_subscriber: "Mail" })).rejects.toThrow(
     "No such subscriber",
   );
   await act("PUT", "/sandbox", { failing_subscriber: "Mailer" });
-  expect(await act("POST", "/sandbox/reset", {})).toMatchObject({ failing_subscriber: "" });
+  const page = await open("/sandbox");
+  const consent = page.getByLabel("Yes, delete everything");
+  for (const button of ["Cancel", "Reset"]) {
+    await page.getByRole("button", { name: "Reset …" }).click();
+    expect(await consent.isChecked()).toBe(false);
+    await consent.check();
+    await page.getByRole("dialog").getByRole("button", { name: button }).click();
+    await consent.waitFor({ state: "detached" });
+  }
+  await page.getByRole("button", { name: "Reset …" }).click();
+  expect(await consent.isChecked()).toBe(false);
+  expect(await act("GET", "/sandbox")).toMatchObject({ failing_subscriber: "" });
   await send([order("B")]);
   await expect.poll(() => stateOf("B").catch(() => undefined)).toBe("handled");
 });
@@ -65,4 +77,11 @@ test("its crashes kill the subscriber too", async () => {
   const log = () => readFileSync(system.state.path("functions.log"), "utf8");
   await expect.poll(log).toMatch(/^subscriber-Mailer-\d+ was killed on purpose/m);
   await expect.poll(() => stateOf("C")).toBe("handled");
+});
+
+test("the dead letter of repeated kills names them as a cause", async () => {
+  const failure = { ...buildFailure("killed"), reason: "ended_process" } as const;
+  await putFailures(system.clients.dynamodb, [failure]);
+  const page = await open(`/dead-letters/${failure.id}`);
+  await says(page.getByRole("main"), "Locally, --crash or the Sandbox's crashes can cause that.");
 });

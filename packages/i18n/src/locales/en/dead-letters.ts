@@ -128,7 +128,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   ended_process: {
     title: "Crashed the consumer",
     means:
-      "The consumer crashed at least five times on this message. Locally, `--crash` can cause that.",
+      "The consumer crashed at least five times on this message. Locally, `--crash` or the Sandbox's crashes can cause that.",
     action: "Read the consumer's log, fix the cause, then redrive.",
   },
   chain_too_long: {

@@ -119,7 +119,8 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   },
   ended_process: {
     title: "コンシューマーの異常終了",
-    means: "処理中に 5 回以上異常終了しました。ローカルでは `--crash` でも起きます。",
+    means:
+      "処理中に 5 回以上異常終了しました。ローカルでは `--crash` やサンドボックスのクラッシュでも起きます。",
     action: "ログで原因を調べ、解消してから再処理してください。",
   },
   chain_too_long: {
