@@ -192,6 +192,9 @@ test.for([31, -31])("the charts load if this device's clock is %i days off", asy
   const moveClock = async () =>
     page.clock.setSystemTime((await page.evaluate<number>("Date.now()")) + days * 86_400_000);
   await moveClock();
+  // Any earlier response would tell the page the API's time.
+  const metricsRequested = page.waitForRequest(/metrics/);
+  await page.route("**/api/v1/**", (route) => metricsRequested.then(() => route.continue()));
   await page.goto("/");
   await page.getByRole("region", { name: "Recorded and sent" }).waitFor();
   // No response has told the page of this move yet.

@@ -61,17 +61,26 @@ function watchOutcomes() {
     lines.filter(({ outcome }) => outcome === wanted).map(({ event_id }) => event_id);
 }
 
-/** Presses "Create a stopped event" while an event of the user is first in the queue. */
+/** Presses "Create a stopped event" while events of the user are first in the queue. */
 async function expectOnlyDemoEventStopped(): Promise<void> {
   const page = await open("/sandbox");
   await system.messaging.withShortPolls(system.consumer.pause());
-  await send([order("mine")]);
+  // More than a batch, and the batch of the Sandbox's event is the slowest.
+  const ids = Array.from({ length: 30 }, (_, index) => `mine-${index}`);
+  await send(ids.map((id) => order(id)));
+  const slow = system.faults.add({
+    operation: "TransactWriteItems",
+    match: ({ body }) => body.includes("DEMO-"),
+    fault: { kind: "delay", milliseconds: 500 },
+  });
+  onTestFinished(slow.remove);
   await page.getByRole("button", { name: "Create a stopped event" }).click();
-  await expect.poll(() => system.messaging.inspect(system.messaging.events).ready).toBe(2);
+  await expect.poll(() => system.messaging.inspect(system.messaging.events).ready).toBe(31);
   system.consumer.resume();
   await says(page.locator(".toast"), /^DEMO-\S+ is stopped/);
   await recorded(1, "parked");
-  await expect.poll(() => rowOf("mine")).toMatchObject({ sent_by: { S: "consumer" } });
+  for (const id of ids)
+    await expect.poll(() => rowOf(id)).toMatchObject({ sent_by: { S: "consumer" } });
 }
 
 describe("an app with demo events", () => {

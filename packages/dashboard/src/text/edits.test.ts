@@ -11,7 +11,7 @@ test("the edits of a text have only the words that were typed", () => {
 test("the edits turn the original into the edited text", async () => {
   const text = fc.string({ unit: fc.constantFrom(...'ab1 \n"𠮷😀', "\ud800") });
   await fc.assert(
-    fc.asyncProperty(text, text, async (original, edited) => {
+    fc.property(text, text, (original, edited) => {
       expect(applyEdits(original, findEdits(original, edited) ?? [])).toBe(edited);
     }),
   );
