@@ -5,7 +5,6 @@ import { api, type SignedOut, sendRequest, signedOut, withAbortSignal } from "..
 import { createPolled, POLL_SECONDS } from "../api/live.ts";
 import { onSignOutInOtherTab, removeTokenFromAllTabs } from "../api/token.ts";
 import { t } from "../text/text.ts";
-import { dismissAllToasts } from "./toasts.ts";
 
 /** The pause between two polls of the overview while only badges and banners show it. */
 const BADGE_SECONDS = 30;
@@ -61,14 +60,14 @@ export const { me, overview } = createRoot(() => ({
 }));
 
 // Gate removes the pages when the API refuses the token, and this removes what outlives them. It
-// runs again if a slow response brings the overview back.
+// runs again if a slow response brings the overview back. Toasts stay: they have no payload, and one
+// can say that the result of an action is not known.
 createRoot(() =>
   createEffect(
     () => (signedOut() ? { at: overview.at } : undefined),
     (refused) => {
       if (!refused) return;
       clearCache();
-      dismissAllToasts();
       overview.forget();
     },
   ),

@@ -17,8 +17,6 @@ export { toasts };
 export const dismissToast = (toast: Toast): void =>
   void setToasts((previous) => previous.filter((other) => other !== toast));
 
-export const dismissAllToasts = (): void => void setToasts([]);
-
 /** Shows the result of an action. It disappears after a few seconds, unless it is an error. */
 export function showToast(toast: Toast): void {
   // More than two would hide too much of the page. An error stays until the user has closed it.
