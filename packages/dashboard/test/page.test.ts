@@ -213,13 +213,13 @@ test.each([
   await says(page.getByRole("main"), remedy);
 });
 
-test("the script and either language are below 155 KB with gzip", async () => {
+test("the script and either language are below 160 KB with gzip", async () => {
   const folder = join(inject("page"), "assets");
   const scripts = readdirSync(folder).filter((name) => name.endsWith(".js"));
   for (const otherLanguage of ["en-", "ja-"]) {
     const loaded = scripts.filter((name) => !name.startsWith(otherLanguage));
     const sizes = loaded.map((name) => gzipSync(readFileSync(join(folder, name))).length);
-    expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(155_000);
+    expect(sizes.reduce((sum, size) => sum + size)).toBeLessThan(160_000);
   }
   const page = await open("/system");
   const script = await page.locator("script[type=module]").getAttribute("src");

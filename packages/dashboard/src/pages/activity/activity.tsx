@@ -65,7 +65,7 @@ export function ActivityPage(): JSX.Element {
         }
       />
       <ListError list={list} onRetry={reload} />
-      <Show when={list.loaded} fallback={<Skeleton lines={6} />}>
+      <Show when={list.loaded} fallback={list.error ? undefined : <Skeleton lines={6} />}>
         <Show
           when={list.items.length > 0}
           fallback={
