@@ -74,8 +74,7 @@ export const EventListFilter = EventFilter.extend({
   ),
   sent_to: Time.optional().describe("Last sent at or before this time."),
   expires_within: ExpiresWithin.optional().describe(
-    "The inbox row expires within this time from now. The list then has the oldest event first. " +
-      "It can miss an event that was last sent more than a day after it was recorded, or under another `retentionDays`.",
+    "The inbox row expires within this time from now. The list then has the oldest event first.",
   ),
 }).refine(
   ({ expires_within, state = "sent" }) =>
@@ -148,6 +147,12 @@ export const EventSummary = z
       "Events that were sent for the first time, in this hour and the 24 before. Approximate, as `/metrics` is. With many types it can be five minutes old.",
     ),
     recovered_last_hour: Whole.describe("Notifications that runs of the sweeper have sent."),
+    recovered: z
+      .object({ count: Whole, from: Instant })
+      .optional()
+      .describe(
+        "Those of them that no operator has sent again. `GET /events?sent_by=sweeper` lists them, with `from` as its `sent_from`.",
+      ),
     recovered_ids: z.array(PublicText).describe("Up to three of those events, the latest first."),
     inbox: InboxCounts.optional(),
   })
@@ -162,14 +167,13 @@ export const EventExpiry = z
       .boolean()
       .optional()
       .describe("`next_day` was counted row by row. Otherwise it is an estimate with two digits."),
+    counted_at: Instant.optional().describe("When `next_day` was counted, if it is cached."),
   })
   .openapi("EventExpiry", {
     description:
-      "No index has the TTL, so `next_day` examines the events that are old enough to expire. " +
+      "`next_day` counts the list `GET /events?expires_within=day`. No index has the TTL, so it examines the events that are old enough to expire. " +
       "It is exact if up to 100 of them expire, unless over 1,300 are finished. An estimate never exceeds the finished events. " +
-      "With more than 100 old events, the answer can be up to 25 minutes old. " +
-      "With more than about 1,200, it misses the same events as `GET /events?expires_within=day`. " +
-      "It always misses an event that was sent under a shorter retention.",
+      "With more than 100 old events, the answer is cached for up to 25 minutes, or until an operator sends one of the counted events again.",
   });
 export type EventExpiry = z.infer<typeof EventExpiry>;
 

@@ -1,14 +1,19 @@
+import { HOUR_MILLISECONDS } from "@todoke/core/base/durations";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { claimToRepublish, restartStopped } from "@todoke/core/inbox/changes";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import type { JobResultRow } from "@todoke/core/ops/job-results";
+import { addResentRecovery, saveExpiryChange } from "@todoke/core/ops/resends";
+import { createAbortOptions } from "@todoke/core/publishing/marks";
 import { type Actor, createAuditEntry } from "../activity/activity.ts";
 import { commitAction } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
 import { readStoredRow } from "./events.ts";
+import { expiresWithin } from "./expiry-window.ts";
+import { noteIfExpired } from "./late-rows.ts";
 
 /**
  * Publishes one event now, for an operator.
@@ -53,7 +58,8 @@ export async function republish(
     ? { ...result, before }
     : createAuditEntry("event.republish", actor, context, { event_id: eventId, before });
   const effect = claimToRepublish(context.tables, row, { due_at: dueAt, attempts });
-  await commitAction({ entry, effects: [effect], key: actor.key }, timeLeft, context);
+  const effects = [effect, ...noteIfExpired(row, context)];
+  await commitAction({ entry, effects, key: actor.key }, timeLeft, context);
 
   const pending = {
     eventId,
@@ -70,13 +76,34 @@ export async function republish(
   } as const;
   const outcome = (await context.publisher.publish([[pending]], timeLeft)).get(pending);
   context.counters.add({ sent_operator: outcome?.kind === "sent" ? 1 : 0 });
-  await context.counters.save(timeLeft);
+  await Promise.all([context.counters.save(timeLeft), correctFigures(row, timeLeft, context)]);
   if (outcome?.kind === "sent") return { outcome: "sent" };
   const error =
     outcome && "error" in outcome ? outcome.error : "The request ran out of time before publishing";
   // Even if the error cannot be stored, the sweeper retries when the lease ends.
   await context.backlog.fail([{ row, nextDueAt: dueAt }], () => error, timeLeft);
   return { outcome: "still_pending", error };
+}
+
+/**
+ * Tells the overview that the event has left the lists of two of its figures. It never throws: without
+ * these writes, a figure is only too high for a while.
+ *
+ * @param row as it was before the action
+ */
+async function correctFigures(
+  row: InboxRow,
+  timeLeft: TimeLeft,
+  context: OperationsContext,
+): Promise<void> {
+  const now = context.clock();
+  const { sent_by, sent_at = "" } = row;
+  const isRecovered = sent_by === "sweeper" && sent_at >= isoTime(now - HOUR_MILLISECONDS);
+  const options = createAbortOptions(timeLeft);
+  await Promise.all([
+    expiresWithin(row, "day", now) && saveExpiryChange(isoTime(now), context, options),
+    isRecovered && addResentRecovery(sent_at, context, options),
+  ]).catch((error) => context.logFallback?.("figures not corrected", error));
 }
 
 function pickPublishState(row: InboxRow): Partial<InboxRow> {

@@ -6,6 +6,7 @@ import { utf8Bytes } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import {
+  type IndexEntry,
   type IndexRange,
   type Period,
   queryIndex,
@@ -20,7 +21,7 @@ import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { decodeCursor, encodeCursor, type PageRequest } from "../base/cursor.ts";
 import type * as c from "../contract.ts";
-import { computeExpiryWindow, expiresWithin } from "./expiry-window.ts";
+import { expiresWithin, readExpiryCandidates } from "./expiry-window.ts";
 
 /** @param now epoch milliseconds */
 export function computeEventState(row: InboxRow, now: number): c.EventState {
@@ -104,7 +105,7 @@ export const encodeShardProgress = (progress: Progress): string | undefined =>
   progress.shards.length === 0 ? undefined : encodeCursor(progress);
 
 /**
- * Reads the next keys of one shard in list order.
+ * Reads the next keys of one shard in list order. It does not apply `expires_within`.
  *
  * @returns `rest` has the position at which to continue, and is empty at the end of the shard
  */
@@ -115,10 +116,10 @@ export async function readKeys(
   now: number,
   context: OperationsContext,
 ) {
-  const range = toIndexRange(filter, shard, now, context);
+  const range = toIndexRange(filter, shard, now);
   const { isAscending } = chooseIndex(filter);
   // The cursor can be outside the range, because the caller has changed the filter, or because the
-  // ranges of `on_time` and `expires_within` move with the clock. DynamoDB refuses such a start key.
+  // range of `on_time` moves with the clock. DynamoDB refuses such a start key.
   const bounds = toKeyBounds(range.period);
   const [isBelow, isAbove] = [after && after[1] < bounds.first, after && after[1] > bounds.last];
   const isPastEnd = isAscending ? isAbove : isBelow;
@@ -147,6 +148,11 @@ function computeKeysPerShard(keysOfPage: number): number {
   return Math.ceil(mean + 4 * Math.sqrt(mean)) + 5;
 }
 
+interface RowPage {
+  readonly rows: readonly InboxRow[];
+  readonly next_cursor: string | undefined;
+}
+
 /**
  * Reads one page of a list: it queries the 16 shards of an index, merges their keys, and reads the
  * rows. The index is eventually consistent, so rows that no longer match are left out.
@@ -160,7 +166,11 @@ export async function listRows(
   now: number,
   context: OperationsContext,
   columns: readonly string[] = SUMMARY,
-): Promise<{ readonly rows: readonly InboxRow[]; readonly next_cursor: string | undefined }> {
+): Promise<RowPage> {
+  if (filter.expires_within) {
+    const page = { limit, cursor, within: filter.expires_within };
+    return listExpiringRows(filter, page, now, context, columns);
+  }
   const { isAscending, isExact } = chooseIndex(filter);
   const positions = decodeCursor(cursor, Positions) ?? {};
   const wanted = isExact ? limit : limit * READ_FACTOR;
@@ -179,26 +189,65 @@ export async function listRows(
     .filter(({ time }) => !ends.some((end) => isBefore(end, time)))
     .toSorted((a, b) => (a.time === b.time ? 0 : isBefore(a.time, b.time) ? -1 : 1))
     .slice(0, wanted);
+  const { rows, used } = await readMatches(orderedKeys, limit, filter, now, context, columns);
+  for (const { shard, id, time } of used) positions[shard] = [id, time];
+  const isLast = unfinished.length === 0 && used.length === keys.length;
+  return { rows, next_cursor: isLast ? undefined : encodeCursor(positions) };
+}
+
+const ExpiryPosition = z.object({ id: z.string(), time: z.string().max(100) });
+
+/** {@link listRows} for a filter with `expires_within`. */
+async function listExpiringRows(
+  filter: c.EventListFilter,
+  { limit, cursor, within }: PageRequest & { readonly within: c.ExpiresWithin },
+  now: number,
+  context: OperationsContext,
+  columns: readonly string[],
+): Promise<RowPage> {
+  const wanted = limit * READ_FACTOR;
+  const query = {
+    within,
+    period: toRecordedPeriod(filter),
+    after: decodeCursor(cursor, ExpiryPosition),
+    keysPerShard: computeKeysPerShard(wanted),
+  };
+  const { keys, next } = await readExpiryCandidates(query, now, context);
+  const { rows, used } = await readMatches(
+    keys.slice(0, wanted),
+    limit,
+    filter,
+    now,
+    context,
+    columns,
+  );
+  const position = used.length < keys.length ? used.at(-1) : next;
+  return { rows, next_cursor: position && encodeCursor(position) };
+}
+
+/** Reads the rows of these keys, until `limit` of them match. @returns `used`: the keys up to there */
+async function readMatches<Key extends IndexEntry>(
+  keys: readonly Key[],
+  limit: number,
+  filter: c.EventListFilter,
+  now: number,
+  context: OperationsContext,
+  columns: readonly string[],
+) {
   const rows: InboxRow[] = [];
   let usedKeys = 0;
-  while (rows.length < limit && usedKeys < orderedKeys.length) {
+  while (rows.length < limit && usedKeys < keys.length) {
     // Often the first `limit` rows all match, and the others need not be read.
-    const batch = orderedKeys.slice(usedKeys, usedKeys === 0 ? limit : undefined);
-    const rowsById = await readRows(
-      batch.map(({ id }) => id),
-      context,
-      columns,
-    );
-    for (const { shard, id, time } of batch) {
+    const ids = keys.slice(usedKeys, usedKeys === 0 ? limit : undefined).map(({ id }) => id);
+    const rowsById = await readRows(ids, context, columns);
+    for (const id of ids) {
       if (rows.length === limit) break;
       usedKeys += 1;
-      positions[shard] = [id, time];
       const row = rowsById.get(id);
       if (row && matchesEventFilter(row, filter, now)) rows.push(row);
     }
   }
-  const isLast = unfinished.length === 0 && usedKeys === keys.length;
-  return { rows, next_cursor: isLast ? undefined : encodeCursor(positions) };
+  return { rows, used: keys.slice(0, usedKeys) };
 }
 
 /** How much of each shard one step counts: index entries, or rows where the index cannot decide. */
@@ -219,6 +268,9 @@ export async function countStep(
   now: number,
   context: OperationsContext,
 ): Promise<c.EventCount> {
+  if (filter.expires_within) {
+    return countExpiringStep(filter, { cursor, within: filter.expires_within }, now, context);
+  }
   const { count, shards } = decodeShardProgress(cursor);
   const { state, ...conditions } = filter;
   // Sent events have no index. Subtracting the unsent ones from all events avoids reading rows.
@@ -253,6 +305,24 @@ export async function countStep(
   return { count: Math.max(0, total), capped: next_cursor !== undefined, next_cursor };
 }
 
+const ExpiryProgress = z.object({ count: z.number().int(), after: ExpiryPosition });
+
+/** {@link countStep} for a filter with `expires_within`. */
+async function countExpiringStep(
+  filter: c.EventListFilter,
+  { cursor, within }: { readonly cursor: string | undefined; readonly within: c.ExpiresWithin },
+  now: number,
+  context: OperationsContext,
+): Promise<c.EventCount> {
+  const { count: before = 0, after } = decodeCursor(cursor, ExpiryProgress) ?? {};
+  const query = { within, period: toRecordedPeriod(filter), after, keysPerShard: STEP_ROWS };
+  const { keys, next } = await readExpiryCandidates(query, now, context);
+  const { rows } = await readMatches(keys, keys.length, filter, now, context, FILTER_COLUMNS);
+  const count = before + rows.length;
+  const next_cursor = next && encodeCursor({ count, after: next });
+  return { count, capped: next !== undefined, next_cursor };
+}
+
 async function countUnsent(now: number, context: OperationsContext): Promise<number> {
   const countAll = async (state: c.EventState, cursor?: string): Promise<number> => {
     const { count, next_cursor } = await countStep({ state }, cursor, now, context);
@@ -281,12 +351,11 @@ function chooseIndex({
   sent_by,
   sent_from,
   sent_to,
-  expires_within,
 }: c.EventListFilter) {
-  const needsRows = [event_type, sent_by, sent_from, sent_to, expires_within].some(isGiven);
+  const needsRows = [event_type, sent_by, sent_from, sent_to].some(isGiven);
   if (state === undefined || state === "sent" || state === "no_notification") {
     const isExact = state === undefined && !needsRows;
-    return { index: "timeline", isAscending: isGiven(expires_within), isExact } as const;
+    return { index: "timeline", isAscending: false, isExact } as const;
   }
   const isExact = !needsRows && ![from, to].some(isGiven);
   return { index: "pending", isAscending: true, isExact } as const;
@@ -299,33 +368,22 @@ function toIndexRange(
   filter: c.EventListFilter,
   shard: string,
   now: number,
-  context: OperationsContext,
 ): IndexRange & { readonly period: Period } {
   const { index } = chooseIndex(filter);
   const { state } = filter;
   if (index === "timeline") {
-    return { index, partition: shard, period: toRecordedPeriod(filter, now, context) };
+    return { index, partition: shard, period: toRecordedPeriod(filter) };
   }
   if (state === "on_time") return { index, partition: shard, period: { from: isoTime(now + 1) } };
   const partition = state === "parked" ? stoppedPartition(shard) : shard;
   return { index, partition, period: state === "stale" ? { to: isoTime(now) } : {} };
 }
 
-/** The period in which the events of a filter were recorded. */
-function toRecordedPeriod(
-  { from, to, sent_to, expires_within }: c.EventListFilter,
-  now: number,
-  context: OperationsContext,
-): Period {
-  const window = expires_within && computeExpiryWindow(expires_within, now, context);
-  const starts = [from, window?.from];
-  // An event is recorded before it is sent.
-  const ends = [to ?? sent_to, window?.to];
-  return {
-    from: starts.filter(isGiven).toSorted().at(-1),
-    to: ends.filter(isGiven).toSorted().at(0),
-  };
-}
+/** The period in which the events of a filter were recorded, which is before they were sent. */
+const toRecordedPeriod = ({ from, to, sent_to }: c.EventListFilter): Period => ({
+  from,
+  to: to ?? sent_to,
+});
 
 export function matchesEventFilter(row: InboxRow, filter: c.EventListFilter, now: number): boolean {
   const { state, event_type, from, to, sent_by, sent_from, sent_to, expires_within } = filter;

@@ -48,7 +48,7 @@ export async function readTimeline(
   keysPerShard: number,
   context: OperationsContext,
 ) {
-  if (from !== undefined && from > to) return { ids: [], next: undefined };
+  if (from !== undefined && from > to) return { ids: [], entries: [], next: undefined };
   const firstPages = await queryShards({ from, to }, keysPerShard, context);
   const [end] = firstPages.flatMap(({ last }) => last?.time ?? []).toSorted();
   const readUpToEnd = (shard: string) =>
@@ -56,7 +56,8 @@ export async function readTimeline(
   const shards = end
     ? await Promise.all(allShards().map(readUpToEnd))
     : firstPages.map(({ entries }) => entries);
-  return { ids: shards.flat().map(({ id }) => id), next: end && isoTime(Date.parse(end) + 1) };
+  const entries = shards.flat();
+  return { ids: entries.map(({ id }) => id), entries, next: end && isoTime(Date.parse(end) + 1) };
 }
 
 /** The oldest keys of each shard of the timeline. */

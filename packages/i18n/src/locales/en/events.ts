@@ -60,8 +60,7 @@ export const words = {
     listAt: (at: string) => `Updated ${at}`,
     oldList: (at: string) => `As of ${at} – update`,
     lacksRows: "The list has new rows. Use the button above it to show them.",
-    expiryNote:
-      "Oldest first. An event can be missing if it was sent more than a day after it was recorded, or before retentionDays was changed.",
+    expiryNote: "The events are in the order of their recording, oldest first.",
     select: (id: string) => `Select ${id}`,
     selectLoaded: "Select all loaded events",
     selection: "Selection",

@@ -59,8 +59,7 @@ export const words: typeof english = {
     listAt: (at) => `${at} 時点の一覧`,
     oldList: (at) => `${at} 時点の一覧です。最新にする`,
     lacksRows: "新しい行があります。一覧の上のボタンで表示できます。",
-    expiryNote:
-      "古い順です。記録から 1 日以上たって送信されたイベントや、retentionDays の変更前に送信されたイベントは、表示されないことがあります。",
+    expiryNote: "記録が古い順です。",
     select: (id) => `${id} を選択`,
     selectLoaded: "読み込み済みの行をすべて選択",
     selection: "選択",
