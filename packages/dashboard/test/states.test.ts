@@ -112,7 +112,7 @@ test("Who did not get this event? One click.", async () => {
   await says(row(page, "mailer gives up 1").locator(".pill.tone-warn"), "Undelivered to Mailer");
   expect(await page.getByText("Undelivered to").count()).toBe(1);
   await says(row(page, "recovered-1"), "Sent by sweeper");
-  expect((await exportCsv(page)).filter((line) => line.endsWith(',"Mailer",'))).toEqual([
+  expect((await exportCsv(page)).filter((line) => line.includes(',"Mailer",,'))).toEqual([
     expect.stringMatching(/^"mailer gives up 1","sent",/),
   ]);
   await row(page, "mailer gives up 1").getByRole("link").click();

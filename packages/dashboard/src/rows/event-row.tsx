@@ -139,3 +139,9 @@ export const eventCsvColumns = [
   "keep",
   "ttl",
 ] as const;
+
+/** `ttl` is in epoch seconds, which people cannot read. Exports have this column last. */
+export const withExpiresAt = <Row extends Event>(event: Row) => ({
+  ...event,
+  expires_at: event.ttl === undefined ? undefined : new Date(event.ttl * 1_000).toISOString(),
+});

@@ -8,7 +8,7 @@ import { onRefresh } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { Select } from "../../forms/fields.tsx";
-import { eventCsvColumns } from "../../rows/event-row.tsx";
+import { eventCsvColumns, withExpiresAt } from "../../rows/event-row.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";
 import { recountInbox, shownSummary } from "../../rows/summary.ts";
 import { countTab } from "../../rows/tab-counts.ts";
@@ -145,7 +145,7 @@ function FilteredEvents(): JSX.Element {
             {(current) => (
               <ExportButton
                 name="events"
-                columns={[...eventCsvColumns, "undelivered_to", "retried_by"]}
+                columns={[...eventCsvColumns, "undelivered_to", "retried_by", "expires_at"]}
                 load={async (cursor, signal) => {
                   const query = {
                     ...toEventQuery(current),
@@ -157,7 +157,7 @@ function FilteredEvents(): JSX.Element {
                     api.events.$get({ query }, withAbortSignal(signal)),
                   );
                   const items = page.items.map((event) => ({
-                    ...event,
+                    ...withExpiresAt(event),
                     undelivered_to: event.undelivered_to?.join(", "),
                     retried_by: event.retried_by?.join(", "),
                   }));

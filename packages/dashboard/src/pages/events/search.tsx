@@ -13,7 +13,7 @@ import { More } from "../../components/table.tsx";
 import { EventLink, Id } from "../../components/values.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
-import { EventRow, EventTable, eventCsvColumns } from "../../rows/event-row.tsx";
+import { EventRow, EventTable, eventCsvColumns, withExpiresAt } from "../../rows/event-row.tsx";
 import { RetryingTable } from "../../rows/retrying-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { hasRole } from "../../state/session.ts";
@@ -257,8 +257,8 @@ function Results(props: { text: string; found: Found }): JSX.Element {
         exportButton={() => (
           <ExportButton
             name="found-events"
-            columns={eventCsvColumns}
-            load={async () => ({ items: events() })}
+            columns={[...eventCsvColumns, "expires_at"]}
+            load={async () => ({ items: events().map(withExpiresAt) })}
           />
         )}
       >
