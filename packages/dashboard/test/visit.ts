@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import { setTimeout as wait } from "node:timers/promises";
 import { shiftDate } from "@todoke/testing/shift-date";
 import { type Browser, chromium, type Locator, type Page, type Request } from "playwright-core";
 import { beforeAll, expect, inject, onTestFinished, vi } from "vitest";
@@ -91,6 +92,16 @@ export async function updatesTo(element: Locator, text: string | RegExp): Promis
     },
     { timeout: 60_000, interval: 300 },
   );
+}
+
+/** Waits until the page has no request in progress, and the answers have caused no further one. */
+export async function settle(page: Page): Promise<void> {
+  for (let quietChecks = 0; quietChecks < 3; ) {
+    await wait(20);
+    // The page answers this after it has worked on the responses that it has got.
+    await page.evaluate("0");
+    quietChecks = unanswered.get(page)?.size === 0 ? quietChecks + 1 : 0;
+  }
 }
 
 /** Stops the page's timers, until `page.clock.resume()`. */

@@ -197,6 +197,12 @@ const runTones: Readonly<Record<SweepRun["status"] | "killed", Tone>> = {
   killed: "bad",
 };
 
+/** The list of the events that were sent during this run. */
+function buildSentPath({ started_at, duration_ms }: SweepRun): string {
+  const end = new Date(Date.parse(started_at) + Math.ceil(duration_ms));
+  return `${SENT_BY_SWEEPER}&from=${started_at}&to=${end.toISOString()}`;
+}
+
 function RunRow(props: {
   run: SweepRun;
   /** Says how many runs the row stands for, if there are several. */
@@ -233,7 +239,7 @@ function RunRow(props: {
                 <span class="quiet">{t().sweeper.runs.sent}</span>
                 <For each={ids()}>{(id) => <EventLink id={id} />}</For>
                 <Show when={props.run.sent > ids().length}>
-                  <a href={SENT_BY_SWEEPER}>
+                  <a href={buildSentPath(props.run)}>
                     {t().sweeper.runs.more(number(props.run.sent - ids().length))}
                   </a>
                 </Show>

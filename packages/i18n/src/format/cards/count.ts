@@ -16,6 +16,12 @@ export function formatCauseCount({
   const { event_queue: queue } = overview;
   const formatWithUnit = (unit: keyof typeof units, count: number | undefined) =>
     count === undefined ? undefined : units[unit](format.number(count));
+  /** The card's button opens the tab Overdue, which lacks the other unsent events. */
+  function formatIfPartIsOverdue(): string | undefined {
+    const { stale, pending: unsent } = overview.backlog;
+    const isPart = stale.count > 0 && stale.count < unsent.count;
+    return isPart ? units.overdue(format.countText(stale)) : undefined;
+  }
   switch (cause.code) {
     case "not_recording":
     case "consumer_behind":
@@ -31,6 +37,9 @@ export function formatCauseCount({
     case "sent_again":
       return formatWithUnit("waiting", its?.waiting);
     case "not_announcing":
+      return formatIfPartIsOverdue() ?? units.unsent(pending);
+    case "catching_up":
+      return formatIfPartIsOverdue();
     case "sweeper_late":
     case "sweeper_failing":
     case "sweeper_paused":

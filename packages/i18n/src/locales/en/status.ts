@@ -57,6 +57,7 @@ export const words = {
     units: {
       waiting: (count: string) => `${count} waiting`,
       unsent: (count: string) => `${count} not sent`,
+      overdue: (count: string) => `${count} overdue`,
       events: (count: string) => of(count, "event"),
       warnings: (count: string) => of(count, "warning"),
       requests: (count: string) => of(count, "request"),

@@ -50,6 +50,7 @@ export const words: typeof english = {
     units: {
       waiting: (count) => `待機 ${count} 件`,
       unsent: (count) => `未送信 ${count} 件`,
+      overdue: (count) => `送信遅れ ${count} 件`,
       events: (count) => `${count} 件`,
       warnings: (count) => `警告 ${count} 件`,
       requests: (count) => `${count} 件`,
