@@ -117,6 +117,22 @@ test("an admin finds a timer by its payload, and gives it up", async () => {
   await says(main(page), "Erased one of an event's timers");
 });
 
+test("a timer that fires while the dialog is open does not count as erased", async () => {
+  await setTimers();
+  const page = await open("/personal-data");
+  await page.getByLabel("Value", { exact: true }).fill("soon");
+  await page.keyboard.press("Enter");
+  await says(main(page), "Search complete");
+  await page.getByRole("checkbox", { name: "Timer soon" }).check();
+  await page.getByRole("button", { name: "Erase 1 item" }).click();
+  await page.getByRole("checkbox", { name: /give up 1 unfinished/ }).check();
+  await page.getByLabel(/To confirm, type/).fill("erase 1");
+  await act("POST", "/sandbox/clock", { seconds: 3_600 });
+  await recorded(2);
+  await confirm(page, "Request 1042", "Erase 1 item");
+  await says(page.locator(".toast.tone-warn"), /^Erased 0 items\. Not erased: 1, .* has fired/);
+});
+
 test.for<Looks>([{ width: 1_440 }, { width: 390, theme: "dark", language: "ja" }])(
   "the timers fit, and axe finds nothing: %o",
   async (looks) => {
