@@ -77,9 +77,6 @@ export const createMiddleware = (context: ApiContext): MiddlewareHandler<Env>[] 
   throwOnlyErrors,
 ];
 
-/** The refusals that an action's own effect, or the time since then, can cause in its retry. */
-const STATE_STATUSES: readonly number[] = [400, 404, 409];
-
 /**
  * An action checks the state before it uses its idempotency key. So the retry of a restart that has
  * worked would get `not_parked`, as if nothing had been done. It gets `repeated` instead.
@@ -89,12 +86,8 @@ const reportRepetitions =
   async (http, next) => {
     await next();
     const key = http.req.header("idempotency-key");
-    // Unset if no route matches.
-    const caller = http.get("caller") as Caller | undefined;
-    const mayBeRetry = http.req.method !== "GET" && STATE_STATUSES.includes(http.res.status);
-    if (mayBeRetry && key && caller && (await wasAccepted(caller.name, key, context))) {
-      throw new ApiProblem("repeated");
-    }
+    if (key === undefined || http.res.status !== 409) return;
+    if (await wasAccepted(http.var.caller.name, key, context)) throw new ApiProblem("repeated");
   };
 
 const limitRequestSize: MiddlewareHandler<Env> = (http, next) => {

@@ -102,6 +102,7 @@ test("a retry gets `repeated` although its own effect has changed the state", as
   expect((await ask("POST /events/retry-3/unpark")).status).toBe(200);
   expect((await ask("POST /events/retry-3/unpark")).body.code).toBe("repeated");
   expect(await isAccepted("operator")).toBe(true);
+  expect((await ask("POST /events/typo/unpark")).body.code).toBe("not_found");
   // A key belongs to its caller.
   expect(await isAccepted("admin")).toBe(false);
   expect((await ask("POST /events/retry-3/unpark", "admin")).body.code).toBe("not_parked");

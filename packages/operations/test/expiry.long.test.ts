@@ -119,6 +119,23 @@ test("a cached figure has its time, and is counted again when its events are sen
   await expectExpiring(["order-2"]);
 });
 
+test("old rows that are kept forever do not hide an expiring one, before the sweeper has seen them", async () => {
+  const old = many(1_500, (index) => kept(expiringIn(`kept-${index}`, index - 100 * DAY)));
+  await put([...old, ...many(2, (index) => expiringIn(`soon-${index}`, HOUR))]);
+  expect(await readFigure()).toEqual({ count: 2, exact: false });
+});
+
+test("a figure that was expensive is not counted again after Send again, and is no longer exact", async () => {
+  await put([
+    expiringIn("one", HOUR),
+    ...many(400, (index) => kept(expiringIn(`k-${index}`, HOUR))),
+  ]);
+  const first = await world.get("/event-expiry");
+  expect(first).toMatchObject({ next_day: { count: 1 }, exact: true });
+  await sendAgain("one");
+  expect(await world.get("/event-expiry")).toEqual({ ...first, exact: false });
+});
+
 test("Send again works although the writes that correct the figures are refused", async () => {
   await put([expiringIn("order", HOUR)]);
   const stop = world.gateway.onCall(({ operation }) => (operation === "PutItem" ? deny : pass));

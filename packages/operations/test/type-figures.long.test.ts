@@ -160,6 +160,44 @@ test("operators get 20 unknown types and each removed one by name, and viewers g
   expect((await world.ask(`GET /dead-letters/list?${rest}`, { as: "viewer" })).status).toBe(403);
 });
 
+test("a job names its filter by type, and the last release would find nothing with it", async () => {
+  const invalid = (id: string) => ({ ...buildFailure(id), at: now - 2 * MINUTE });
+  await putFailures(world.direct, [invalid("invalid"), buildUnknown("order.placed", "early")]);
+  const filter = { event_type: "order.placed", type_is: "unknown" };
+  const { id } = await world.job("dead_letters.discard", filter);
+  expect(await world.eventIds("status=discarded")).toEqual(["early"]);
+  expect(await readJobRequest(id, world.context)).toMatchObject({ letters: { event_type: "" } });
+
+  await putFailures(world.direct, [buildUnknown("order.placed", "later")]);
+  const { selection } = await world.job("dead_letters.discard", { event_type: "order.placed" });
+  expect(selection).toEqual({
+    kind: "dead_letter",
+    event_type: "order.placed",
+    matched_at: expect.any(String),
+  });
+});
+
+test("a job leaves out a dead letter that was corrected to its unknown type after the count", async () => {
+  const envelope = (type: string, id: string) => ({
+    id,
+    source: "shop",
+    "detail-type": type,
+    detail: { id },
+  });
+  await world.process(envelope("ordr.placed", "older"));
+  await world.process(envelope("order.plced", "counted"));
+  const [counted] = await world.list("event_type=order.plced");
+  const [older] = await world.list("event_type=ordr.placed");
+  world.time.ahead += 1_000;
+  const confirmed = { at: isoTime(world.clock()), count: 1 };
+  world.time.ahead += 1_000;
+  const body = JSON.stringify(envelope("order.plced", "older"));
+  await world.post(`/dead-letters/${older?.message_id}/correct`, { body });
+  const letters = { event_type: "order.plced" };
+  await world.post("/jobs", { action: "dead_letters.discard", letters, confirmed });
+  expect(await world.list("status=discarded")).toMatchObject([{ message_id: counted?.message_id }]);
+});
+
 test("a job takes only the types of its filter, and closed dead letters keep their type", async () => {
   const cut = {
     ...buildFailure("cut"),

@@ -226,8 +226,10 @@ export function listingAt(row: DeadLetterRow, time: string): Listing | undefined
   const { was } = former;
   if (was?.reason !== "unknown_type" || was.event_type) return was;
   // The name of an unknown type is not kept in `former`. The message still states the same type,
-  // which may have been registered since.
-  return { ...was, unknown_type: current.event_type ?? current.unknown_type };
+  // which may have been registered since. After a correction, the name is lost, and an empty one
+  // matches no filter by name.
+  const isCorrected = row.history.some(({ action, at }) => action === "corrected" && at > time);
+  return { ...was, unknown_type: isCorrected ? "" : (current.event_type ?? current.unknown_type) };
 }
 
 /** The body that a redrive sends. */

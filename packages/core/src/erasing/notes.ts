@@ -47,6 +47,7 @@ function listNotePaths({ event_id_guessed, message_id, outcome }: Item): Path[] 
     ["before", "last_error"],
     // A job's filter can name an unknown type, which is any text that a producer has sent.
     ["letters", "event_type"],
+    ["letters", "type_name"],
   ];
   const isGuessed = event_id_guessed?.BOOL ?? mayHaveGuessedId(message_id?.S, outcome?.S ?? "");
   return isGuessed ? [...paths, ["event_id"]] : paths;

@@ -3,11 +3,12 @@
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { type DeadLetterType, matchesType } from "@todoke/core/dead-letters/type-filter";
-import { findJobs, listOpenJobIds, readJobRequest } from "@todoke/core/ops/jobs";
+import { findJobs, listOpenJobIds } from "@todoke/core/ops/jobs";
 import pMap from "p-map";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
+import { readStoredRequest } from "../jobs/stored-request.ts";
 
 interface Selection {
   readonly job: NonNullable<c.DeadLetterGroup["job"]>;
@@ -57,9 +58,10 @@ async function readSelection(
   id: string,
   context: OperationsContext,
 ): Promise<Selection | undefined> {
-  const [[row], stored] = await Promise.all([findJobs([id], context), readJobRequest(id, context)]);
-  // The requests of these two actions are stored as the API has validated them.
-  const request = stored as c.JobBody;
+  const [[row], request] = await Promise.all([
+    findJobs([id], context),
+    readStoredRequest(id, context),
+  ]);
   if (request.action !== "dead_letters.redrive" && request.action !== "undelivered.resend")
     return undefined;
   if (row === undefined) return undefined;

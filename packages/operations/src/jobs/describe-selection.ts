@@ -34,14 +34,15 @@ async function describeDeadLetters(
   const { kind, group, reason, event_type, subscriber, from, to } = filter;
   const type_is = filter.except_types === undefined ? filter.type_is : "unknown";
   const selection = { matched_at, kind, reason, type_is, subscriber, from, to };
-  if (group === undefined && event_type === undefined) return selection;
-  // A group is only a hash, and a type may be unknown. One of the rows says what they stand for.
-  const { rows } = await queryRows(filter, { limit: 1 }, context);
-  const first = findCommonCause(rows);
-  const isCause = group !== undefined || first.event_type === undefined;
-  return isCause && rows.length > 0
-    ? { ...selection, ...first }
-    : { ...selection, event_type: first.event_type };
+  if (group !== undefined) {
+    // A group is only a hash. One of its rows says what it stands for.
+    const { rows } = await queryRows(filter, { limit: 1 }, context);
+    return rows.length > 0 ? { ...selection, ...findCommonCause(rows) } : selection;
+  }
+  if (event_type === undefined) return selection;
+  // The name is stored only if a dead letter has it as a registered type.
+  const { rows } = await queryRows({ ...filter, hidesUnknownTypes: true }, { limit: 1 }, context);
+  return rows.length > 0 ? { ...selection, event_type } : { ...selection, type_is: "unknown" };
 }
 
 /** The name of an unknown type is left out, because an erasure would not find it in a job. */
