@@ -74,13 +74,15 @@ async function openErasure(value: string, count: number): Promise<Page> {
   return page;
 }
 
+const answerWith = (status: number, code: string) => (route: Route) =>
+  route.fulfill({
+    status,
+    contentType: "application/problem+json",
+    json: { title: code, status, code, request_id: "r-1" },
+  });
+
 const faults = {
-  conflict: (route: Route) =>
-    route.fulfill({
-      status: 409,
-      contentType: "application/problem+json",
-      json: { title: "conflict", status: 409, code: "conflict", request_id: "r-1" },
-    }),
+  conflict: answerWith(409, "conflict"),
   async lateReset(route: Route) {
     await route.request().frame().page().clock.fastForward(3_000);
     await route.abort("connectionreset");
@@ -378,6 +380,9 @@ describe("through a conflict, a late reset, an HTML 502 and a lost response", ()
     await through(page, path, faults.badGateway, retry);
     await says(failure, new RegExp(`^${UNKNOWN}.*A proxy or CloudFront answered`));
     expect(await readInput()).toEqual(typed);
+    if (path.startsWith("/sandbox/") && place !== dialog && typeof submit !== "function") {
+      expect(await place.getByRole("button", { name: submit }).isDisabled()).toBe(true);
+    }
     expect(await textOf(toasts(page))).toBe("");
     expect(await count()).toBe(before);
 
@@ -436,13 +441,36 @@ describe("with a colleague, or after the user has left", () => {
     await dialog.getByLabel("Reason").fill("SNS is back");
     await page.route("**/activity/requests/*", (route) => route.abort());
     await through(page, "/sweeper/run", faults.lostResponse, () => press(dialog, "Run now"));
-    const json = { title: "forbidden", status: 403, code: "forbidden", request_id: "r-2" };
-    const forbid = (route: Route) =>
-      route.fulfill({ status: 403, contentType: "application/problem+json", json });
+    const forbid = answerWith(403, "forbidden");
     await through(page, "/sweeper/run", forbid, () => press(dialog, "Try again"));
     await says(dialog, new RegExp(`${UNKNOWN}.*Your role does not allow this`));
     await press(dialog, "Try again");
     await says(toasts(page), "has accepted the request");
+  });
+
+  test("an action that fails after it was accepted keeps its cause", async () => {
+    const page = await openDialog("/sweeper", "Run now");
+    await page.route("**/sweeper/run", (route) =>
+      route.fetch().then(() => answerWith(503, "unavailable")(route)),
+    );
+    await confirm(page, "SNS is back", "Run now");
+    await says(page.locator(".toast.tone-bad"), /and then failed.*is unavailable\. Request id r-1/);
+  });
+
+  test("an attempt that arrives after its retry was refused is applied once, and reported", async () => {
+    const page = await openDialog("/sweeper", "Run now");
+    const dialog = page.getByRole("dialog");
+    await dialog.getByLabel("Reason").fill("SNS is back");
+    const before = await countEntries("sweeper.run");
+    const first = page.waitForRequest("**/sweeper/run");
+    await through(page, "/sweeper/run", faults.badGateway, () => press(dialog, "Run now"));
+    await through(page, "/sweeper/run", faults.conflict, () => press(dialog, "Try again"));
+    await says(dialog, "Not done");
+    await page.route("**/activity/requests/*", (route) => route.abort());
+    await page.request.fetch(await first);
+    await press(dialog, "Run now");
+    await says(toasts(page), "has accepted the request");
+    expect(await countEntries("sweeper.run")).toBe(before + 1);
   });
 
   test("after a conflict, a correction keeps its text, shows the change, and can be sent", async () => {
@@ -471,12 +499,13 @@ describe("with a colleague, or after the user has left", () => {
     const page = await openErasure("C-MANY", 27);
     await page.getByLabel("Reason").fill("Request 1042");
     let requests = 0;
-    await page.route("**/v1/erase", (route) =>
-      ++requests === 2 ? faults.badGateway(route) : route.continue(),
-    );
+    const answers = [undefined, faults.badGateway, answerWith(403, "forbidden")];
+    await page.route("**/v1/erase", (route) => answers[requests++]?.(route) ?? route.continue());
     await press(page, "Erase 27 items");
     await says(page.getByRole("dialog"), /Erased 25 items\. Still to erase: 2\..*is not known/);
     await press(page.getByRole("dialog"), "Try again");
+    await says(page.getByRole("dialog"), /may have erased items.*Not finished\. Your role/);
+    await press(page, "Erase 27 items");
     await says(toasts(page), /^Erased 27 items\.$/);
   });
 });

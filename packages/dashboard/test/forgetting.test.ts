@@ -166,12 +166,49 @@ test("an expired token leaves no payload in the page, and the typed edits return
   expect(await holds(page, EMAIL)).toBe(false);
   expect(await page.title()).toBe("Sign in – Todoke");
 
+  // The redrive gives the dead letter a new revision, and leaves its body.
+  const letters = { message_ids: [failure.id] };
+  await act("POST", "/jobs", { action: "dead_letters.redrive", letters, reason: "A colleague" });
   await page.unrouteAll();
   await signIn(tokens.admin);
   await says(page.locator(".toast"), "Open the dialog again");
   await page.getByRole("button", { name: "Correct" }).click();
   expect(await message.inputValue()).toBe(typed);
   expect(await page.getByLabel("Reason").inputValue()).toBe("Half a sentence");
+});
+
+test("an action that is done while the token expires says so, and is not offered again", async () => {
+  const { page, signIn, tokens } = await openWithTokens("/sweeper");
+  await signIn(tokens.admin);
+  const dialog = page.getByRole("dialog");
+  const openPause = () => main(page).getByRole("button", { name: "Pause", exact: true }).click();
+  async function expire(): Promise<void> {
+    await page.route("**/api/v1/**", refuseAsExpired);
+    await page.evaluate(`document.querySelector(".page-head-status .button").click()`);
+    await says(main(page), "Your token has expired");
+  }
+  await openPause();
+  await dialog.getByLabel("Resume at").fill("2026-05-21T09:00");
+  await dialog.getByLabel("Reason").fill("Until tomorrow");
+  await expire();
+  await page.unrouteAll();
+  await signIn(tokens.admin);
+  await page.locator(".toast").getByRole("button").click();
+  await openPause();
+  expect(await dialog.getByLabel("Resume at").inputValue()).toBe("2026-05-21T09:00");
+
+  const held = Promise.withResolvers<Route>();
+  await page.route("**/sweeper/pause", held.resolve, { times: 1 });
+  await dialog.getByRole("button", { name: "Pause" }).click();
+  const route = await held.promise;
+  const response = await route.fetch();
+  await expire();
+  await route.fulfill({ response });
+  await (await route.request().response())?.finished();
+  await page.clock.runFor(20_000);
+  await page.unrouteAll();
+  await signIn(tokens.admin);
+  await says(page.locator(".toast"), /^The sweeper is paused\.$/);
 });
 
 test("a page that the browser restores whole is emptied at once, and loaded again", async () => {

@@ -6,11 +6,11 @@ import { ActionFailure } from "../components/action-failure.tsx";
 import { Button } from "../components/button.tsx";
 import type { IconName } from "../components/icon.tsx";
 import { type Action, createActionSender, type IdempotencyHeader } from "../state/action.ts";
+import { keepDraft } from "../state/drafts.ts";
 import type { Toast } from "../state/toasts.ts";
 import { isConfirmed } from "../text/confirmation.ts";
 import { number, t } from "../text/text.ts";
 import { type AskToLeave, Dialog } from "./dialog.tsx";
-import { keepDraft } from "./drafts.ts";
 import { TextArea, TextField } from "./fields.tsx";
 
 const REASON_MIN = 3;
@@ -37,13 +37,15 @@ export function ActionDialog(props: {
   /** @returns the toast to show afterwards */
   act: (reason: string, idempotency: IdempotencyHeader) => Promise<Toast>;
   startsJob?: boolean;
+  describeProgress?: Action["describeProgress"];
   onDone?: Action["onDone"];
   onRefused?: Action["onRefused"];
   onClose: () => void;
   children?: JSX.Element;
 }): JSX.Element {
   const keptReason = keepDraft(
-    untrack(() => props.title),
+    // Without its count, which can be another one when the dialog is opened again.
+    untrack(() => props.title.replaceAll(/[\d,]/g, "")),
     (): string | undefined => reason() || undefined,
   );
   const [reason, setReason] = createSignal(keptReason ?? "");
@@ -84,11 +86,12 @@ export function ActionDialog(props: {
       ({ validity }) => validity.badInput,
     );
     if (halfFilled) return void halfFilled.focus();
-    const { title, startsJob, act, onDone, onRefused, onClose } = props;
+    const { title, startsJob, describeProgress, act, onDone, onRefused, onClose } = props;
     const text = reason().trim();
     void sender.send({
       title,
       startsJob,
+      describeProgress,
       send: (idempotency) => act(text, idempotency),
       onRefused,
       onDone() {

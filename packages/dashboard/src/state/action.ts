@@ -8,6 +8,7 @@ import { api, Refused, sendRequest } from "../api/client.ts";
 import { boostPolling } from "../api/live.ts";
 import { describeError } from "../text/errors.ts";
 import { t } from "../text/text.ts";
+import { clearDrafts } from "./drafts.ts";
 import { dismissToast, showToast, type Toast } from "./toasts.ts";
 
 /** The header that makes a request safe to retry. */
@@ -22,15 +23,18 @@ export interface Action {
   send(idempotency: IdempotencyHeader): Promise<Toast | undefined>;
   /** The API works on a job for up to 20 seconds before it answers. The page does not wait for that. */
   readonly startsJob?: boolean | undefined;
+  /** For an action of several requests: what the earlier ones have done. Undefined if nothing. */
+  readonly describeProgress?: (() => string | undefined) | undefined;
   readonly onDone?: (() => void) | undefined;
-  readonly onRefused?: ((error: Refused | NotDone) => void) | undefined;
+  readonly onRefused?: ((error: unknown) => void) | undefined;
 }
 
 /** Thrown by `send` if a successful response says that nothing was done. Its message says why. */
 export class NotDone extends Error {}
 
 export interface Failure {
-  readonly result: "refused" | "unknown";
+  /** `unfinished` is a refusal after a part of the action was done. */
+  readonly result: "refused" | "unfinished" | "unknown";
   readonly error: unknown;
 }
 
@@ -51,7 +55,7 @@ const LOOKUP_MILLISECONDS = 1_500;
 const MAX_LOOKUPS = 40;
 
 /** After an error of the server, and after a response that was too large, it may have been applied. */
-const isRefusal = (error: unknown): error is Refused | NotDone =>
+export const isRefusal = (error: unknown): boolean =>
   error instanceof NotDone ||
   (error instanceof Refused &&
     error.problem.status < 500 &&
@@ -97,6 +101,7 @@ export function createActionSender() {
     boostPolling();
     if (request.isDone) return;
     request.isDone = true;
+    if (!isMounted) clearDrafts();
     if (!isShown(request)) return;
     unknown = undefined;
     setFailure(undefined);
@@ -109,7 +114,7 @@ export function createActionSender() {
     unknown = result === "unknown" ? { request, failure: { result, error } } : undefined;
     setFailure({ result, error });
     setBusy(false);
-    if (isRefusal(error) && result === "refused") request.action.onRefused?.(error);
+    if (result !== "unknown") request.action.onRefused?.(error);
   }
 
   /** Asks until the API has accepted the request, or another answer has ended this attempt. */
@@ -125,7 +130,6 @@ export function createActionSender() {
 
   async function attempt(request: Request): Promise<void> {
     const { action, key } = request;
-    const withoutResult = (): Toast => ({ tone: "warn", text: t().actions.accepted });
     latest = request;
     unknown = undefined;
     request.attempts += 1;
@@ -143,11 +147,13 @@ export function createActionSender() {
       // The refusal of a retry, such as one for an expired token, says nothing about the first attempt.
       const isAccepted =
         isRepeated || (request.isInDoubt && isRefusal(error) && (await fetchIsAccepted(request)));
-      if (isAccepted) return finish(request, withoutResult());
-      if (isRefusal(error) && isAccepted === false) return fail(request, "refused", error);
-      request.isInDoubt = true;
-      fail(request, "unknown", error);
-      void awaitAcceptance(request, withoutResult);
+      if (isAccepted) return finish(request, announceAcceptance(error));
+      const isRefused = isRefusal(error) && isAccepted === false;
+      request.isInDoubt ||= !isRefused;
+      const refused = action.describeProgress?.() ? "unfinished" : "refused";
+      fail(request, isRefused ? refused : "unknown", error);
+      // Also after a refusal, because an earlier attempt may still be on its way.
+      if (request.isInDoubt) void awaitAcceptance(request, () => announceAcceptance(error));
     }
   }
 
@@ -157,9 +163,13 @@ export function createActionSender() {
     failure,
     isUnknown: () => failure()?.result === "unknown",
     send(action: Action): Promise<void> {
+      // If a retry was refused, the first attempt may still arrive. With its key, only one is applied.
+      const doubted = !unknown && latest?.isInDoubt && !latest.isDone ? latest : undefined;
+      if (doubted) doubted.attempts += 1;
       leaveUnknown();
       setFailure(undefined);
-      return attempt({ action, key: createKey(), isInDoubt: false, isDone: false, attempts: 0 });
+      const key = doubted?.key ?? createKey();
+      return attempt({ action, key, isInDoubt: !!doubted, isDone: false, attempts: 0 });
     },
     /** Sends the request whose result is not known again. The API applies it at most once. */
     async retry(): Promise<void> {
@@ -170,12 +180,19 @@ export function createActionSender() {
 
 export const announceJob = (): Toast => ({ tone: "good", text: t().actions.jobStarted });
 
+/** For a request that the API has accepted, and whose own result is missing because of this error. */
+function announceAcceptance(error: unknown): Toast {
+  if (!(error instanceof Refused) || isRefusal(error)) {
+    return { tone: "warn", text: t().actions.accepted };
+  }
+  const cause = `${describeError(error)} ${t().problems.requestId} ${error.problem.request_id}`;
+  return { tone: "bad", text: t().actions.acceptedAndFailed(cause) };
+}
+
 function showFailureToast(request: Request, { result, error }: Failure): void {
   const cause = error instanceof NotDone ? error.message : describeError(error);
-  const toast = {
-    tone: "bad",
-    text: t().actions.left[result](request.action.title, cause),
-  } as const;
-  request.warning = toast;
-  showToast(toast);
+  const { title, describeProgress } = request.action;
+  const text = [t().actions.left[result](title, cause), describeProgress?.()];
+  request.warning = { tone: "bad", text: text.filter(Boolean).join(" ") };
+  showToast(request.warning);
 }

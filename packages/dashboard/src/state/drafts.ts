@@ -8,6 +8,9 @@ const drafts = new Map<string, unknown>();
 
 export const hasDrafts = (): boolean => drafts.size > 0;
 
+/** For an action that was done after all. Its input must not invite the user to repeat it. */
+export const clearDrafts = (): void => drafts.clear();
+
 /**
  * Keeps the input of the calling component, if a refused token removes that component.
  *

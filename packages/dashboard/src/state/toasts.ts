@@ -1,4 +1,5 @@
-import { createSignal } from "solid-js";
+import { createSignal, untrack } from "solid-js";
+import { signedOut } from "../api/client.ts";
 
 export interface Toast {
   readonly tone: "good" | "warn" | "bad";
@@ -24,5 +25,12 @@ export function showToast(toast: Toast): void {
     ...previous.filter((other) => other.tone === "bad" || other === previous.at(-1)),
     toast,
   ]);
-  if (toast.tone !== "bad") setTimeout(() => dismissToast(toast), SHOWN_MILLISECONDS);
+  if (toast.tone !== "bad") dismissLater(toast);
+}
+
+/** The sign-in form hides the toasts, so that time does not count. */
+function dismissLater(toast: Toast): void {
+  const wasHidden = untrack(signedOut);
+  const end = () => (wasHidden || signedOut() ? dismissLater(toast) : dismissToast(toast));
+  setTimeout(end, SHOWN_MILLISECONDS);
 }

@@ -5,6 +5,7 @@ import type { Event, EventFilter, JobPreview, JobPreviewBody } from "@todoke/ope
 import { createMemo, createSignal, untrack } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";
+import { keepDraft } from "../../state/drafts.ts";
 import { DAY_MILLISECONDS } from "../../text/durations.ts";
 import { parseDateTimeField, t, toDateTimeField } from "../../text/text.ts";
 import { sumCounts } from "./jobs.tsx";
@@ -39,6 +40,11 @@ export type Range = ReturnType<typeof createRange>;
 /** The start and the end of a range, as the texts of the dialog's fields. */
 export type Times = Readonly<Record<"from" | "to", string>>;
 
+interface Choices {
+  readonly times: Times;
+  readonly types: Map<string, boolean>;
+}
+
 /**
  * The times and types that the user chooses in the dialog.
  *
@@ -49,9 +55,13 @@ export function createRange(ticked: "handled" | "none", initialTimes?: Times) {
   const yesterday = untrack(() =>
     toDateTimeField(new Date(openedAt - DAY_MILLISECONDS).toISOString()),
   );
-  const [times, setTimes] = createSignal(initialTimes ?? { from: yesterday, to: "" });
+  const start = initialTimes ?? { from: yesterday, to: "" };
+  const kept = keepDraft(`range ${ticked}`, (): Choices | undefined =>
+    times() === start && choices().size === 0 ? undefined : { times: times(), types: choices() },
+  );
+  const [times, setTimes] = createSignal(kept?.times ?? start);
   // The types that the user has ticked or unticked.
-  const [choices, setChoices] = createSignal(new Map<string, boolean>());
+  const [choices, setChoices] = createSignal(kept?.types ?? new Map<string, boolean>());
   function filter() {
     // A field has no seconds, and "to 23:59" must not leave out the last minute of the day.
     const end = (Date.parse(parseDateTimeField(times().to) ?? "") || openedAt) + 59_999;

@@ -6,9 +6,9 @@ import { Button } from "../../components/button.tsx";
 import { ProblemNote } from "../../components/loaded.tsx";
 import { Pill } from "../../components/pill.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
-import { keepDraft } from "../../forms/drafts.ts";
 import { Checkbox, TextArea } from "../../forms/fields.tsx";
 import { describeReason } from "../../rows/dead-letter-table.tsx";
+import { keepDraft } from "../../state/drafts.ts";
 import { applyEdits, type Edit, findEdits } from "../../text/edits.ts";
 import { splitSnsEnvelope, toEditableBody } from "../../text/message-body.ts";
 import { t } from "../../text/text.ts";
@@ -23,6 +23,13 @@ interface CheckedBody extends Partial<BodyCheck> {
   readonly error?: unknown;
   /** The operator has read the warning, and sends this body anyway. */
   readonly isAccepted?: boolean;
+}
+
+/** An unsent correction, without the body that it applies to. */
+interface Draft {
+  /** When that body was written. Undefined for the original. */
+  readonly correctedAt: string | undefined;
+  readonly edits: readonly Edit[] | undefined;
 }
 
 /** Why a checked body should not be sent. */
@@ -46,13 +53,16 @@ export function CorrectDialog(props: {
 }): JSX.Element {
   const words = () => t().deadLetters;
   // Read once: the correction is for the revision that the operator has opened.
-  const { message_id, revision, body: stored = "" } = untrack(() => ({ ...props.of }));
+  const { message_id, revision, history, body: stored = "" } = untrack(() => ({ ...props.of }));
   const param = { message_id: encodeURIComponent(message_id) };
 
-  // In a body from SNS, the operator edits either the payload or the whole envelope.
-  const draft = keepDraft(`correction of ${revision}`, (): Edit[] | undefined =>
-    body() === stored ? undefined : findEdits(stored, body()),
+  const correctedAt = untrack(() => history.findLast(({ action }) => action === "corrected")?.at);
+  const kept = keepDraft("correction", (): Draft | undefined =>
+    body() === stored ? undefined : { correctedAt, edits: findEdits(stored, body()) },
   );
+  const draft = kept?.correctedAt === correctedAt ? kept?.edits : undefined;
+
+  // In a body from SNS, the operator edits either the payload or the whole envelope.
   const [isWhole, setWhole] = createSignal(false);
   const [editable, setEditable] = createSignal(
     toEditableBody(draft ? applyEdits(stored, draft) : stored, "payload"),
@@ -109,6 +119,7 @@ export function CorrectDialog(props: {
       }}
     >
       <OrderWarning />
+      {kept && !draft && <p class="caution">{words().draftLost}</p>}
       <TextArea
         mono
         autofocus

@@ -4,6 +4,7 @@ import { createSignal, Show } from "solid-js";
 import { api, sendRequest } from "../../api/client.ts";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Checkbox } from "../../forms/fields.tsx";
+import { isRefusal } from "../../state/action.ts";
 import { forgetResponses } from "../../state/session.ts";
 import type { Toast } from "../../state/toasts.ts";
 import { number, t } from "../../text/text.ts";
@@ -59,14 +60,28 @@ export function EraseDialog(props: {
 
   // A retry goes on with the first request that has no answer.
   const [outcomes, setOutcomes] = createSignal<readonly EraseOutcome[]>([]);
+  const [hasLostAnswer, setLostAnswer] = createSignal(false);
+  function describeProgress(): string | undefined {
+    const answered = outcomes();
+    const sentences = [
+      answered.length > 0 && formatOutcomes(answered),
+      answered.length > 0 && words().notYet(number(items.length - answered.length)),
+      hasLostAnswer() && words().mayHaveMore,
+    ];
+    return sentences.filter(Boolean).join(" ") || undefined;
+  }
   async function erase(reason: string): Promise<Toast> {
     let answered = outcomes();
     while (answered.length < items.length) {
       const next = items.slice(answered.length, answered.length + ITEMS_PER_REQUEST);
       const json = { items: next, value, reason };
-      const response = await sendRequest(api.erase.$post({ json, header: {} })).finally(
-        noteErasure,
-      );
+      const response = await sendRequest(api.erase.$post({ json, header: {} }))
+        .catch((error: unknown) => {
+          if (!isRefusal(error)) setLostAnswer(true);
+          throw error;
+        })
+        .finally(noteErasure);
+      setLostAnswer(false);
       answered = [...answered, ...response.items.map(({ outcome }) => outcome)];
       setOutcomes(answered);
     }
@@ -86,6 +101,7 @@ export function EraseDialog(props: {
       refusal={unfinishedCount > 0 && !consents() ? words().consentFirst : undefined}
       phrase={`erase ${items.length}`}
       act={erase}
+      describeProgress={describeProgress}
       onClose={close}
     >
       <p>{words().warning}</p>
@@ -94,11 +110,7 @@ export function EraseDialog(props: {
           {words().consent(number(unfinishedCount))}
         </Checkbox>
       </Show>
-      <Show when={outcomes().length > 0}>
-        <p role="status">
-          {formatOutcomes(outcomes())} {words().notYet(number(items.length - outcomes().length))}
-        </p>
-      </Show>
+      <Show when={describeProgress()}>{(text) => <p role="status">{text()}</p>}</Show>
     </ActionDialog>
   );
 }

@@ -90,6 +90,7 @@ function Demo(props: { isQuiet: boolean }): JSX.Element {
           look={props.isQuiet ? "quiet" : isEmpty() ? "plain" : "main"}
           needs="operator"
           busy={busy()}
+          refusal={sender.isUnknown() ? t().actions.retryFirst : undefined}
           onPress={() => void sender.send({ title: words().button, send: runDemo })}
         >
           {words().button}

@@ -54,7 +54,9 @@ function createPanelActions(title: () => string) {
       send: async (idempotency) =>
         void (await sendRequest(api.sandbox.$put({ json, ...idempotency }))),
     });
-  return { sender, run, change };
+  /** Pressing a button again would be a second action, and not a retry. */
+  const refusal = () => (sender.isUnknown() ? t().actions.retryFirst : undefined);
+  return { sender, run, change, refusal };
 }
 
 /** Renders controls anew after a failure, because they would keep a value that the API does not have. */
@@ -110,7 +112,7 @@ const MAX_EVENTS = 1_000;
 
 function SendPanel(props: PanelProps): JSX.Element {
   const words = () => t().sandbox.send;
-  const { sender, run, change } = createPanelActions(() => words().title);
+  const { sender, run, change, refusal } = createPanelActions(() => words().title);
   const [text, setText] = createSignal("10");
   const [duplicate_share, setDuplicates] = createSignal(0.2);
   const [malformed_share, setMalformed] = createSignal(0);
@@ -156,7 +158,13 @@ function SendPanel(props: PanelProps): JSX.Element {
         text={percent}
         onChange={setMalformed}
       />
-      <Button icon="send" look="main" busy={sender.isBusy()} refusal={wrong()} onPress={send}>
+      <Button
+        icon="send"
+        look="main"
+        busy={sender.isBusy()}
+        refusal={refusal() ?? wrong()}
+        onPress={send}
+      >
         {words().submit(number(count() || 0))}
       </Button>
       <Settings sender={sender}>
@@ -187,7 +195,7 @@ function CustomMessagesPanel(): JSX.Element {
   const words = () => t().sandbox.own;
   const [text, setText] = createSignal("");
   const messages = () => splitMessages(text());
-  const { sender, run } = createPanelActions(() => words().title);
+  const { sender, run, refusal } = createPanelActions(() => words().title);
   function send(): void {
     const json = { messages: messages() };
     run(async (idempotency) => {
@@ -209,7 +217,7 @@ function CustomMessagesPanel(): JSX.Element {
       <Button
         icon="send"
         busy={sender.isBusy()}
-        refusal={messages().length === 0 ? words().none : undefined}
+        refusal={messages().length === 0 ? words().none : refusal()}
         onPress={send}
       >
         {words().submit(number(messages().length || 1))}
@@ -231,7 +239,7 @@ const NO_FAULTS = {
 /** A fault applies at once and lasts until it is cleared. */
 function FaultsPanel(props: PanelProps): JSX.Element {
   const words = () => t().sandbox.faults;
-  const { sender, run, change } = createPanelActions(() => words().title);
+  const { sender, run, change, refusal } = createPanelActions(() => words().title);
   const isHealthy = () =>
     Object.entries(props.sandbox).every(([name, value]) => !(name in NO_FAULTS && value));
   const createShareFormatter = (describe: (text: string) => string) => (value: number) =>
@@ -304,7 +312,7 @@ function FaultsPanel(props: PanelProps): JSX.Element {
         />
       </Settings>
       <Show when={props.sandbox.has_demo}>
-        <Button busy={sender.isBusy()} onPress={() => run(createStoppedEvent)}>
+        <Button busy={sender.isBusy()} refusal={refusal()} onPress={() => run(createStoppedEvent)}>
           {t().sandbox.stop.button}
         </Button>
       </Show>
@@ -317,7 +325,7 @@ const advances = { minutes: 120, day: 86_400, month: 31 * 86_400 } as const;
 function ClockPanel(props: PanelProps): JSX.Element {
   const words = () => t().sandbox.clock;
   const ahead = () => props.sandbox.clock_ahead_seconds;
-  const { sender, run } = createPanelActions(() => words().title);
+  const { sender, run, refusal } = createPanelActions(() => words().title);
   const advance = (seconds: number) =>
     run(async (idempotency) => {
       const { rows_deleted } = await sendRequest(
@@ -330,7 +338,11 @@ function ClockPanel(props: PanelProps): JSX.Element {
       <div class="line">
         <For each={["minutes", "day", "month"] as const}>
           {(step) => (
-            <Button busy={sender.isBusy()} onPress={() => advance(advances[step])}>
+            <Button
+              busy={sender.isBusy()}
+              refusal={refusal()}
+              onPress={() => advance(advances[step])}
+            >
               {words().steps[step]}
             </Button>
           )}

@@ -62,13 +62,21 @@ export const words = {
     halfFilled: "Enter both a date and a time, or clear the field.",
   },
   actions: {
-    results: { refused: "Not done.", unknown: "It is not known whether this was done." },
+    results: {
+      refused: "Not done.",
+      unfinished: "Not finished.",
+      unknown: "It is not known whether this was done.",
+    },
     retryIsSafe: "You can try again, because it is never done twice.",
     accepted:
       "The API has accepted the request, but its answer was lost. This page and Activity show the result.",
+    acceptedAndFailed: (cause: string) =>
+      `The API accepted the request, and then failed. This page and Activity show what it has done. ${cause}`,
+    retryFirst: "The last result is not known. Press Try again first.",
     jobStarted: "The job has started. Activity shows its progress.",
     left: {
       refused: (action: string, cause: string) => `“${action}” was not done. ${cause}`,
+      unfinished: (action: string, cause: string) => `“${action}” was not finished. ${cause}`,
       unknown: (action: string, cause: string) =>
         `It is not known whether “${action}” was done. ${cause} Check Activity before you repeat it.`,
     },

@@ -380,6 +380,7 @@ export const words = {
     changedMeanwhile:
       "The dead letter has changed since you opened it. Your text is kept. If you send it again, it replaces the current message.",
     closedMeanwhile: "The dead letter was resolved or discarded, so it cannot be corrected.",
+    draftLost: "Your earlier edit could not be restored. This is the current message.",
     changesByOthers: "Changes since you opened it",
     redrive: {
       by: (actor: string, at: string) => `Redriven by ${actor} (${at}).`,

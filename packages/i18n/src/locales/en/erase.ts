@@ -56,6 +56,7 @@ export const words = {
     already: (count: string) => `Already erased: ${count}.`,
     gone: (count: string) =>
       `Not erased: ${count}, no longer stored. A timer that is gone has fired, so check the list for its event.`,
+    mayHaveMore: "A request without an answer may have erased items.",
     notYet: (count: string) => `Still to erase: ${count}.`,
     changed: (count: string) => `Not erased: ${count}, changed since the search. Check the list.`,
     erasedAt: (time: string) => `The content was erased (${time}).`,

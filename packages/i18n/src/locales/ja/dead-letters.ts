@@ -349,6 +349,7 @@ export const words: typeof english = {
     changedMeanwhile:
       "開いた後にデッドレターが変更されました。入力内容は残っています。もう一度送信すると、現在の本文を置き換えます。",
     closedMeanwhile: "このデッドレターは解決済みまたは破棄済みのため、修正できません。",
+    draftLost: "以前の編集内容は復元できませんでした。これは現在の本文です。",
     changesByOthers: "開いた後の変更",
     redrive: {
       by: (actor, at) => `${actor} が再処理しました（${at}）。`,

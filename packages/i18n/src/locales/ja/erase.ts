@@ -56,6 +56,7 @@ export const words: typeof english.words = {
     already: (count) => `${count} 件はすでに消去されていました。`,
     gone: (count) =>
       `${count} 件はすでに存在しないため、消去していません。なくなったタイマーは発火済みです。そのイベントを一覧で確認してください。`,
+    mayHaveMore: "応答がなかったリクエストで消去された可能性があります。",
     notYet: (count) => `残りは ${count} 件です。`,
     changed: (count) =>
       `${count} 件は検索後に変更されたため、消去していません。一覧を確認してください。`,
