@@ -213,7 +213,7 @@ const cases: Case[] = [
     open: () => putEvents([buildSentRow("i", "C-ERASE")]).then(() => openErasure("C-ERASE", 1)),
     submit: "Erase 1 item",
     applied: "event.erase",
-    afterRetry: "Erased 0 items. Already erased: 1.",
+    afterRetry: /^Already erased, perhaps by an earlier attempt: 1\.$/,
   },
   {
     name: "mark lost work as fixed",
@@ -429,7 +429,9 @@ describe("with a colleague, or after the user has left", () => {
     await through(page, "/events/{id}/unpark", faults.lostResponse, () =>
       press(page, "Restart retries"),
     );
-    await press(page.locator(".dialog-actions"), "Close");
+    await says(page.getByRole("dialog"), UNKNOWN);
+    await page.keyboard.press("Escape");
+    await press(page, "Close anyway");
     await says(toasts(page), /^It is not known whether “Restart retries for this event” was done/);
     await page.unroute("**/activity/requests/*");
     await says(toasts(page), /^The API has accepted the request[^“]*$/);
@@ -530,6 +532,20 @@ describe("the sweeper's pause", () => {
     expect(await dialog.getByRole("button", { name: "Run now" }).isDisabled()).toBe(true);
   });
 
+  test("a Send again that SNS refuses promises no retry, and Activity says that it failed", async () => {
+    await system.reset();
+    await putEvents([buildStoppedRow("refused")]);
+    await act("POST", "/sweeper/pause", { reason: "A colleague migrates" });
+    await act("PUT", "/sandbox", { sns_refuses: true });
+    const page = await openDialog("/events/refused", "Send again …");
+    await confirm(page, "Perhaps SNS is back", "Send again");
+    await says(toasts(page), /^Publishing failed.*The sweeper is paused, so it retries nothing/);
+    const failed = "Tried to send again to all, but publishing failed";
+    await updatesTo(page.locator(".timeline"), new RegExp(`${failed}.*The sweeper is paused`));
+    await page.goto("/activity");
+    await says(main(page), `${failed} refused`);
+  });
+
   test("an end in the past or without a time is refused, and Activity shows a valid one", async () => {
     await system.reset();
     const page = await openDialog("/sweeper", "Pause");
@@ -573,7 +589,17 @@ test("Activity names what each action was for", async () => {
   for (const { id: group, reason } of (await act("GET", "/dead-letters/groups")).items) {
     await act("POST", "/jobs", { action: "dead_letters.discard", letters: { group }, reason });
   }
-  await discard(await putDeadLetter(buildUndelivered("lost")));
+  await putEvents([buildSentRow("lost")]);
+  const lost = await putDeadLetter(buildUndelivered("lost"));
+  const list = await open("/dead-letters?kind=undelivered");
+  await list.getByRole("checkbox", { name: "lost" }).check();
+  const forAll = list
+    .getByRole("region", { name: "List" })
+    .getByRole("button", { name: "Discard" });
+  await expect.poll(() => forAll.isDisabled()).toBe(true);
+  await discard(lost);
+  await list.goto("/events/lost");
+  await updatesTo(list.locator(".timeline"), "Discarded undelivered notifications");
 
   const page = await open("/activity");
   const entry = (text: string) => main(page).getByRole("listitem").filter({ hasText: text });

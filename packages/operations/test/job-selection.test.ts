@@ -3,7 +3,7 @@ import { storeFailures } from "@todoke/core/dead-letters/store";
 import type { Overview } from "@todoke/operations/contract";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
 import { buildOrder } from "@todoke/testing/domain";
-import { buildFailure, buildSentRow, putRows } from "@todoke/testing/fill";
+import { buildFailure, buildSentRow, buildStoppedRow, putRows } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 
@@ -148,6 +148,19 @@ test("a republish leaves out events that were sent or recorded after the count",
   expect((await world.published()).map(({ eventId }) => eventId).toSorted()).toEqual([
     "seen-0",
     "seen-1",
+  ]);
+});
+
+test("a republish counts the confirmed events that no longer match", async () => {
+  await putRows(world.direct, "ProcessedEvents", [buildStoppedRow("still-stopped")]);
+  const request = {
+    action: "event.republish",
+    events: { state: "parked" },
+    confirmed: await see(3),
+  };
+  expect((await world.post("/jobs", request)).outcomes).toEqual([
+    { outcome: "not_found", detail: "left_filter", count: 2 },
+    { outcome: "sent", count: 1 },
   ]);
 });
 

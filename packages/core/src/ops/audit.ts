@@ -4,11 +4,18 @@
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { CustomAttributeType, Entity, type EntityItem } from "electrodb";
 import { limits } from "../base/limits.ts";
-import { toPut } from "../dynamodb/requests.ts";
+import { type CallOptions, toPut } from "../dynamodb/requests.ts";
 import type { TableNames } from "../dynamodb/tables.ts";
 import type { InboxRow } from "../inbox/row.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
-import { countAll, keyOfKind, queryNewest, type Row, withoutUndefined } from "./entities.ts";
+import {
+  countAll,
+  keyOfKind,
+  queryNewest,
+  type Row,
+  sendUpdate,
+  withoutUndefined,
+} from "./entities.ts";
 import { kinds } from "./kinds.ts";
 import { computeTtl, getOpsRow, putIfNew, toOpsItem } from "./store.ts";
 import type { OpsTable, Page, Paging } from "./table.ts";
@@ -31,6 +38,8 @@ export const AuditEntity = new Entity({
     up_to: { type: "string" },
     /** When a pause of the sweeper ends by itself. */
     until: { type: "string" },
+    /** Send again has left the event pending. */
+    publishing_failed: { type: "boolean" },
     /** Columns of the event's row that the action has overwritten. Never a payload. */
     before: { type: CustomAttributeType<Partial<InboxRow>>("any") },
     ttl: { type: "number" },
@@ -55,6 +64,13 @@ export const addAuditEntry = (tables: TableNames<"Ops">, entry: AuditEntry): Tra
 export const putAuditEntry = (tables: TableNames<"Ops">, entry: AuditEntry): TransactWriteItem => ({
   Put: toPut(AuditEntity.put(withTtl(entry)), tables.Ops),
 });
+
+export const notePublishingFailed = (
+  { id }: Pick<AuditEntry, "id">,
+  table: OpsTable,
+  options: CallOptions,
+): Promise<void> =>
+  sendUpdate(AuditEntity.patch({ id }).set({ publishing_failed: true }), table, options);
 
 const toRequestRow = (actor: string, key: string) =>
   kinds.request.row(sha256Hex(JSON.stringify([actor, key])));

@@ -18,7 +18,8 @@ const MAX_ROWS = 50;
 const MAX_KEYS = 1_000;
 
 /** An audit entry, or the result of a job. */
-export type ActionOnEvent = AuditEntry & Pick<JobResultColumns, "subscriber">;
+export type ActionOnEvent = AuditEntry &
+  Partial<Pick<JobResultColumns, "subscriber" | "message_id" | "outcome">>;
 
 export const findActionsOnEvent = async (
   eventId: string,

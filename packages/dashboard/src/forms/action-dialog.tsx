@@ -108,6 +108,7 @@ export function ActionDialog(props: {
         askToLeave = ask;
       }}
       typed={props.edited || reason().trim() !== ""}
+      mayBeSent={sender.isUnknown()}
       locked={sender.isBusy()}
       onClose={props.onClose}
     >

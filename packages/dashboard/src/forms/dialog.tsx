@@ -27,6 +27,8 @@ export function Dialog(props: {
   onClose: () => void;
   /** The dialog has unsent input: Escape and the close button ask for confirmation. */
   typed?: boolean;
+  /** That input may have been sent already, so the question must not call it unsent. */
+  mayBeSent?: boolean;
   /** The dialog cannot be closed while this is set. */
   locked?: boolean;
   /**
@@ -60,6 +62,7 @@ export function Dialog(props: {
     dialog.scrollTop = 0;
   };
   props.ref?.(askToLeave);
+  const question = () => t().common.leaving[props.mayBeSent ? "unknown" : "unsent"];
   const close = () => (confirming() ? setConfirming(undefined) : askToLeave(props.onClose));
   return (
     <dialog
@@ -96,12 +99,12 @@ export function Dialog(props: {
       <Show when={confirming()}>
         <div class="line dialog-asking" role="alert">
           <p>
-            <strong>{t().common.typedTitle}</strong> {t().common.typedBody}
+            <strong>{question().title}</strong> {question().body}
           </p>
           <Button look="main" onPress={() => setConfirming(undefined)}>
-            {t().common.keepWriting}
+            {question().stay}
           </Button>
-          <Button onPress={() => confirming()?.leave()}>{t().common.closeAnyway}</Button>
+          <Button onPress={() => confirming()?.leave()}>{question().leave}</Button>
         </div>
       </Show>
       <div class="stack dialog-body">{props.children}</div>

@@ -50,6 +50,7 @@ export const words = {
     actionOf: (action: string) => labels[action] ?? action,
     by: (actor: string) => `by ${actor}`,
     because: (reason: string) => `“${reason}”`,
+    publishingFailed: "Tried to send again to all, but publishing failed",
     until: (at: string) => `until ${at}`,
     none: "No manual actions yet",
     noneBody: "Each manual action is logged here with its reason, and kept for 400 days.",

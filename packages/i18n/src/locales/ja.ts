@@ -50,6 +50,7 @@ export const words: typeof english = {
     actionOf: (action) => labels[action] ?? action,
     by: (actor) => `実行者：${actor}`,
     because: (reason) => `「${reason}」`,
+    publishingFailed: "すべてへの再送を試みましたが、送信に失敗",
     until: (at) => `${at} まで`,
     none: "操作の履歴はまだありません",
     noneBody: "手動の操作は理由とともに記録され、400 日間残ります。",

@@ -83,10 +83,32 @@ export async function listActivity(
   const { rows, next_cursor } = await listAuditEntries(page, context);
   const jobs = await readJobs(rows.flatMap(({ job_id }) => job_id ?? []));
   async function toEntry(row: AuditEntry): Promise<c.AuditEntry> {
-    const { id, at, action, actor, reason = "", up_to, until, job_id = "" } = row;
+    const {
+      id,
+      at,
+      action,
+      actor,
+      reason = "",
+      up_to,
+      until,
+      publishing_failed,
+      job_id = "",
+    } = row;
     const { event_id, target = row.target } =
       action === "dead_letters.correct" ? await readCorrection(job_id) : row;
-    return { id, at, action, actor, reason, event_id, target, up_to, until, job: jobs.get(job_id) };
+    return {
+      id,
+      at,
+      action,
+      actor,
+      reason,
+      event_id,
+      target,
+      up_to,
+      until,
+      publishing_failed,
+      job: jobs.get(job_id),
+    };
   }
   const items = await pMap(rows, toEntry, { concurrency: limits.concurrency });
   if (page.cursor !== undefined) return { items, next_cursor };

@@ -3,6 +3,11 @@ import { Instant, nextCursor, Whole } from "./common.ts";
 import { Job } from "./jobs.ts";
 import { PublicText } from "./visibility.ts";
 
+export const PublishingFailed = z
+  .boolean()
+  .optional()
+  .describe("With `event.republish`: SNS did not accept it, and the event stayed pending.");
+
 export const AuditEntry = z
   .object({
     id: PublicText,
@@ -20,6 +25,7 @@ export const AuditEntry = z
     ),
     up_to: Instant.optional().describe("The last warning that was marked as fixed."),
     until: Instant.optional().describe("When a pause of the sweeper ends by itself."),
+    publishing_failed: PublishingFailed,
     job: Job.optional().describe("The current state of the action's job."),
   })
   .openapi("AuditEntry");

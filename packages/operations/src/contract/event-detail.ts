@@ -1,5 +1,6 @@
 import { z } from "@hono/zod-openapi";
 import { usedSteps } from "@todoke/core/subscriber/used-step";
+import { PublishingFailed } from "./activity.ts";
 import { CommittedRows } from "./committed-rows.ts";
 import { EventId, Instant, Whole } from "./common.ts";
 import { DeadLetter } from "./dead-letters.ts";
@@ -38,6 +39,8 @@ export const Step = z
       subscriber: PublicText.optional().describe(
         "With `subscriber.replay` and `subscriber.rerun`.",
       ),
+      message_id: PublicText.optional().describe("Of the dead letter that a job has acted on."),
+      publishing_failed: PublishingFailed,
     }),
     z.object({ kind: z.literal("expires"), at: Instant }),
   ])

@@ -185,7 +185,7 @@ export const JobOutcome = z
       "and `nothing_to_publish` (the event has no notification). " +
       "`conflict`: it changed before this job reached it, or a later job took it while it was queued. " +
       "`not_found`: the id is unknown, or the inbox row expired during the job. " +
-      "After a filter of dead letters, it counts those whose result the job did not find. A replay counts them, and does not list them.",
+      "After a filter of dead letters, it counts those whose result the job did not find. A replay and a republish count them, and do not list them.",
   );
 export type JobOutcome = z.infer<typeof JobOutcome>;
 
@@ -194,6 +194,7 @@ const detail = PublicText.optional().describe(
     "SQS usually refuses a message because of the queue's `MaximumMessageSize`. " +
     "With `ignored` in a replay: a `ReplaySkip`. With `subscriber.rerun`, it can also be a `RerunSkip`. " +
     "With `sent` in a replay: `no_handler` (the subscriber skips this type), or `handler_unknown` (it had no handler when it last ran, and has not run since). " +
+    "With `not_found` in a republish: `left_filter` (it no longer matched when the job reached it). " +
     "With `conflict`, what happened first: `resolved_by_job`, `resolved` (without a job), `discarded`, `restored` or `failed_again` (with another error).",
 );
 

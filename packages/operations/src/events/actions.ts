@@ -3,6 +3,7 @@ import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { claimToRepublish, restartStopped } from "@todoke/core/inbox/changes";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
+import { notePublishingFailed } from "@todoke/core/ops/audit";
 import type { JobResultRow } from "@todoke/core/ops/job-results";
 import { addResentRecovery, saveExpiryChange } from "@todoke/core/ops/resends";
 import { createAbortOptions } from "@todoke/core/publishing/marks";
@@ -82,6 +83,12 @@ export async function republish(
     outcome && "error" in outcome ? outcome.error : "The request ran out of time before publishing";
   // Even if the error cannot be stored, the sweeper retries when the lease ends.
   await context.backlog.fail([{ row, nextDueAt: dueAt }], () => error, timeLeft);
+  // A job's result says this itself.
+  if (result === undefined) {
+    await notePublishingFailed(entry, context, createAbortOptions(timeLeft)).catch((failure) =>
+      context.logFallback?.("failed publishing not noted in Activity", failure),
+    );
+  }
   return { outcome: "still_pending", error };
 }
 

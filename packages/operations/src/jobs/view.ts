@@ -27,10 +27,10 @@ function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
   const state = row.state === "watching" && !hasQueued(outcomes) ? "done" : row.state;
   const total = row.total === undefined ? undefined : Math.max(row.total, sumCounts(outcomes));
   // A finished job can have fewer results than its total. The rest count as `not_found`: a selected
-  // dead letter that the job could not find again, or an event that expired before a replay reached
-  // it.
-  const countsMissing = state === "done" && action !== "event.republish";
-  const missing = countsMissing && total !== undefined ? total - sumCounts(outcomes) : 0;
+  // dead letter that the job could not find again, an event that expired before a replay reached
+  // it, or one that has left the filter of a republish, for example because the sweeper sent it.
+  const count = state === "done" && total !== undefined ? total - sumCounts(outcomes) : 0;
+  const detail = action === "event.republish" ? "left_filter" : undefined;
   return {
     id,
     kind: getJobKind(row),
@@ -45,7 +45,7 @@ function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
     ended_at,
     rate_per_second,
     total,
-    outcomes: mergeOutcomes([...outcomes, { outcome: "not_found", count: missing }]),
+    outcomes: mergeOutcomes([...outcomes, { outcome: "not_found", detail, count }]),
     error: state === "done" ? undefined : row.error || undefined,
   };
 }

@@ -170,12 +170,10 @@ export function buildLogUrl(context: HealthContext, eventId?: string): string | 
 function buildOtherSteps(row: InboxRow | undefined, entries: readonly ActionOnEvent[]): c.Step[] {
   // A job also has a row for an event that it skipped. That row has overwritten nothing.
   const applied = entries.filter(({ action, before }) => action !== "event.republish" || before);
-  const past = applied.flatMap(
-    ({ at, action, actor, reason, job_id, subscriber, before }): c.Step[] => [
-      ...(before ? toPublishingSteps(before) : []),
-      { kind: "action", at, action, actor, reason, job_id, subscriber },
-    ],
-  );
+  const past = applied.flatMap((entry) => [
+    ...(entry.before ? toPublishingSteps(entry.before) : []),
+    toActionStep(entry),
+  ]);
   // An event that was erased while pending has `no_notification`, but was not recorded that way.
   const wasErasedWhilePending = applied.some(
     ({ action, before }) => action === "event.erase" && before,
@@ -183,6 +181,22 @@ function buildOtherSteps(row: InboxRow | undefined, entries: readonly ActionOnEv
   const present = row && !wasErasedWhilePending ? toPublishingSteps(row) : [];
   // "~" sorts after every time, so a step without a time comes last.
   return [...past, ...present].toSorted((a, b) => ((a.at ?? "~") < (b.at ?? "~") ? -1 : 1));
+}
+
+function toActionStep(entry: ActionOnEvent): c.Step {
+  const { at, action, actor, reason, job_id, subscriber, message_id, outcome } = entry;
+  const publishing_failed = entry.publishing_failed ?? (outcome === "still_pending" || undefined);
+  return {
+    kind: "action",
+    at,
+    action,
+    actor,
+    reason,
+    job_id,
+    subscriber,
+    message_id,
+    publishing_failed,
+  };
 }
 
 function toRecordingSteps(row: InboxRow): c.Step[] {

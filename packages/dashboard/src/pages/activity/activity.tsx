@@ -11,7 +11,7 @@ import { EventLink, Id, Moment } from "../../components/values.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
 import { moment, number, t } from "../../text/text.ts";
-import { formatJobTitle, formatSelection } from "./job-names.ts";
+import { formatActionTitle, formatSelection } from "./job-names.ts";
 import { JobLink, JobProgress } from "./jobs.tsx";
 
 /** The log of manual actions, with the progress of their jobs. */
@@ -47,6 +47,7 @@ export function ActivityPage(): JSX.Element {
               "up_to",
               "until",
               "selection",
+              "publishing_failed",
             ]}
             load={async (cursor, signal) => {
               const page = await sendRequest(
@@ -106,7 +107,9 @@ function Entry(props: { entry: AuditEntry }): JSX.Element {
       </div>
       <div>
         <p>
-          <strong>{formatJobTitle(props.entry.action, props.entry.job)}</strong>{" "}
+          <strong>
+            {formatActionTitle({ ...props.entry, kind: props.entry.job?.selection?.kind })}
+          </strong>{" "}
           <Show
             when={linksDeadLetter(props.entry) && props.entry.target}
             fallback={props.entry.event_id && <EventLink whole id={props.entry.event_id} />}

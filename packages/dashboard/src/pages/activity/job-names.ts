@@ -1,15 +1,22 @@
-// Names a job and what it was started for.
-import type { Job } from "@todoke/operations/contract";
+// Names a manual action, and what its job was started for.
+import type { DeadLetter, Job } from "@todoke/operations/contract";
 import { describeReason } from "../../rows/dead-letter-table.tsx";
 import { formatPeriod } from "../../rows/list-bar.tsx";
 import { formatTypeClass } from "../../rows/type-class.tsx";
 import { t } from "../../text/text.ts";
 
-/** The API has one discard and one restore for dead letters and for undelivered notifications. */
-export function formatJobTitle(action: string, job: Job | undefined): string {
-  const isOfNotifications = job?.selection?.kind === "undelivered";
+interface Done {
+  readonly action: string;
+  /** The API has one discard and one restore for dead letters and for undelivered notifications. */
+  readonly kind?: DeadLetter["kind"] | undefined;
+  readonly publishing_failed?: boolean | undefined;
+}
+
+/** The title of a manual action, in Activity and on an event's timeline. */
+export function formatActionTitle({ action, kind, publishing_failed }: Done): string {
+  if (publishing_failed) return t().activity.publishingFailed;
   return t().activity.actionOf(
-    isOfNotifications ? action.replace("dead_letters.", "undelivered.") : action,
+    kind === "undelivered" ? action.replace(/^dead_letters\./, "undelivered.") : action,
   );
 }
 

@@ -20,7 +20,7 @@ import { Guessed } from "../../rows/guessed.tsx";
 import { announceJob, createActionSender, type IdempotencyHeader } from "../../state/action.ts";
 import { addWarning, type Toast } from "../../state/toasts.ts";
 import { duration, moment, number, t } from "../../text/text.ts";
-import { formatJobTitle, formatSelection } from "./job-names.ts";
+import { formatActionTitle, formatSelection } from "./job-names.ts";
 
 // Starts jobs, shows their progress and results, and stops them.
 
@@ -65,6 +65,7 @@ function describeOutcome(
   if (outcome === "conflict" && action !== "event.republish") {
     return [jobs.byOthers[detail ?? "taken"] ?? jobs.outcome.conflict];
   }
+  if (detail === "left_filter") return [jobs.leftFilter];
   const isRerun = kind === "subscriber.rerun";
   // The job ends when the queue has the message. It does not wait for the handler.
   if (isRerun && outcome === "sent") return [t().runAgain.queued];
@@ -126,6 +127,10 @@ const countSuccesses = (job: Job): number =>
 const isPartial = (job: Job): boolean =>
   job.state === "done" && countSuccesses(job) < sumCounts(job.outcomes);
 
+const hasRedrivenAll = ({ action, outcomes }: Job): boolean =>
+  action === "dead_letters.redrive" &&
+  !outcomes.some(({ outcome }) => outcome === "conflict" || outcome === "not_found");
+
 const formatState = (job: Job): string =>
   isPartial(job)
     ? t().jobs.succeeded(number(countSuccesses(job)), number(sumCounts(job.outcomes)))
@@ -153,7 +158,7 @@ export function JobProgress(props: { job: Job }): JSX.Element {
     <div class="line job">
       <p>
         <Pill tone={isPartial(props.job) ? "warn" : tones[props.job.state]}>{state()}</Pill>{" "}
-        {t().jobs[props.job.action === "dead_letters.redrive" ? "redriven" : "processed"](
+        {t().jobs[hasRedrivenAll(props.job) ? "redriven" : "processed"](
           number(processed()),
           total(),
         )}
@@ -341,7 +346,14 @@ function JobResults(props: { id: string }): JSX.Element {
   return (
     <>
       <PageHead
-        title={polled.data ? formatJobTitle(polled.data.job.kind, polled.data.job) : t().jobs.title}
+        title={
+          polled.data
+            ? formatActionTitle({
+                action: polled.data.job.kind,
+                kind: polled.data.job.selection?.kind,
+              })
+            : t().jobs.title
+        }
         above={<BackLink href="/activity">{t().frame.places.activity}</BackLink>}
       />
       <Loaded of={polled}>

@@ -6,6 +6,7 @@ import { Button } from "../../components/button.tsx";
 import { Id } from "../../components/values.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Checkbox, Select } from "../../forms/fields.tsx";
+import { describePause } from "../../rows/sweeper-pause.ts";
 import type { IdempotencyHeader } from "../../state/action.ts";
 import { addWarning, type Toast } from "../../state/toasts.ts";
 import { number, t } from "../../text/text.ts";
@@ -185,7 +186,7 @@ function SendForm(
     const { outcome, error } = await sendRequest(route.$post({ param, json, ...idempotency }));
     return outcome === "sent"
       ? addWarning({ tone: "good", text: words().done }, warning)
-      : { tone: "warn", text: words().stillPending(error ?? "") };
+      : addWarning({ tone: "warn", text: words().stillPending(error ?? "") }, describePause());
   }
 
   return (

@@ -35,6 +35,7 @@ interface Props extends Selection {
   /** On the page of one dead letter, the buttons have no count. */
   readonly hidesCount?: boolean;
   readonly look?: ButtonProps["look"];
+  readonly refusal?: ButtonProps["refusal"];
   readonly onStarted?: (() => void) | undefined;
 }
 
@@ -73,6 +74,7 @@ function JobButton(props: Props & { action: Request["action"] }): JSX.Element {
       needs={getRequiredRole(props.action)}
       look={props.look}
       icon={isSendAction(props.action) ? "send" : undefined}
+      refusal={props.refusal}
       onPress={open}
     >
       {label()}

@@ -22,7 +22,10 @@ function formatOutcomes(outcomes: readonly EraseOutcome[]): string {
     [changed, count("unfinished", "queued", "conflict")],
   ] as const;
   return [
-    done(number(count("erased"))),
+    // After a lost response, this action itself may have erased those that are already erased.
+    ...(count("erased") === 0 && count("already_erased") > 0
+      ? []
+      : [done(number(count("erased")))]),
     ...others.flatMap(([format, figure]) => (figure > 0 ? format(number(figure)) : [])),
   ].join(" ");
 }

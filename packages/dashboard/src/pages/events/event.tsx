@@ -24,8 +24,10 @@ import { PageHead } from "../../layout/page-head.tsx";
 import { EventChain, OpenLinkedDeadLetter } from "../../rows/chain.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
 import { RetryingTable } from "../../rows/retrying-table.tsx";
+import { describePause } from "../../rows/sweeper-pause.ts";
 import { createShortcuts } from "../../state/keyboard.ts";
 import { hasRole } from "../../state/session.ts";
+import { addWarning } from "../../state/toasts.ts";
 import { moment, relative, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
 import { RunAgainDialog } from "../activity/run-again.tsx";
@@ -187,7 +189,7 @@ function OneEvent(props: { id: string }): JSX.Element {
             await sendRequest(
               api.events[":event_id"].unpark.$post({ param, json, ...idempotency }),
             );
-            return { tone: "good", text: t().event.restarting.done };
+            return addWarning({ tone: "good", text: t().event.restarting.done }, describePause());
           }}
         >
           <p>{t().event.restarting.body}</p>

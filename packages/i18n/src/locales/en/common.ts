@@ -55,10 +55,20 @@ export const words = {
     reason: "Reason",
     reasonHint: "Shown in Activity. At least 3 characters.",
     left: (characters: string) => `${characters} left`,
-    typedTitle: "You have unsent text.",
-    typedBody: "It is lost if you close this dialog.",
-    keepWriting: "Keep writing",
-    closeAnyway: "Close without sending",
+    leaving: {
+      unsent: {
+        title: "You have unsent text.",
+        body: "It is lost if you close this dialog.",
+        stay: "Keep writing",
+        leave: "Close without sending",
+      },
+      unknown: {
+        title: "It is not known whether this was done.",
+        body: "If you close this dialog, check Activity before you repeat the action.",
+        stay: "Keep open",
+        leave: "Close anyway",
+      },
+    },
     halfFilled: "Enter both a date and a time, or clear the field.",
   },
   actions: {

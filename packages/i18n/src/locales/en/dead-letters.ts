@@ -381,6 +381,7 @@ export const words = {
       "The dead letter has changed since you opened it. Your text is kept. If you send it again, it replaces the current message.",
     closedMeanwhile: "The dead letter was resolved or discarded, so it cannot be corrected.",
     draftLost: "Your earlier edit could not be restored. This is the current message.",
+    rowsTicked: "This acts on the whole list. Clear the selection, or use the buttons of its bar.",
     changesByOthers: "Changes since you opened it",
     redrive: {
       by: (actor: string, at: string) => `Redriven by ${actor} (${at}).`,
@@ -435,6 +436,7 @@ export const words = {
     stopTitle: "Stop the job",
     stopped: "The job is stopped. What it has already done stays.",
     ended: (state: string, outcomes: string) => `${state}: ${outcomes}.`,
+    leftFilter: "no longer matched the filter",
     nothingFound: "it found nothing to act on",
     noFilter: "All, without a filter",
     matchedAt: (at: string) => `Selected at ${at}. Later matches are left out.`,

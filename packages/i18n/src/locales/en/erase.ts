@@ -53,7 +53,7 @@ export const words = {
     consentFirst: "Confirm that you give up the unfinished items.",
     reasonExample: "Erasure request 1042",
     done: (count: string) => `Erased ${of(count, "item")}.`,
-    already: (count: string) => `Already erased: ${count}.`,
+    already: (count: string) => `Already erased, perhaps by an earlier attempt: ${count}.`,
     gone: (count: string) =>
       `Not erased: ${count}, no longer stored. A timer that is gone has fired, so check the list for its event.`,
     mayHaveMore: "A request without an answer may have erased items.",

@@ -350,6 +350,7 @@ export const words: typeof english = {
       "開いた後にデッドレターが変更されました。入力内容は残っています。もう一度送信すると、現在の本文を置き換えます。",
     closedMeanwhile: "このデッドレターは解決済みまたは破棄済みのため、修正できません。",
     draftLost: "以前の編集内容は復元できませんでした。これは現在の本文です。",
+    rowsTicked: "一覧全体が対象の操作です。選択を解除するか、選択バーのボタンを使ってください。",
     changesByOthers: "開いた後の変更",
     redrive: {
       by: (actor, at) => `${actor} が再処理しました（${at}）。`,
@@ -404,6 +405,7 @@ export const words: typeof english = {
     stopTitle: "ジョブを停止",
     stopped: "ジョブを停止しました。処理済みの分はそのまま残ります。",
     ended: (state, outcomes) => `${state}：${outcomes}。`,
+    leftFilter: "条件から外れた",
     nothingFound: "対象はありませんでした",
     noFilter: "すべて（絞り込みなし）",
     matchedAt: (at) => `${at} 時点の該当分です。それ以降に該当したものは含みません。`,

@@ -53,7 +53,7 @@ export const words: typeof english.words = {
     consentFirst: "未完了の項目の処理を中止することを確認してください。",
     reasonExample: "消去依頼 1042",
     done: (count) => `${count} 件を消去しました。`,
-    already: (count) => `${count} 件はすでに消去されていました。`,
+    already: (count) => `${count} 件は、直前の試行などですでに消去されています。`,
     gone: (count) =>
       `${count} 件はすでに存在しないため、消去していません。なくなったタイマーは発火済みです。そのイベントを一覧で確認してください。`,
     mayHaveMore: "応答がなかったリクエストで消去された可能性があります。",
