@@ -84,7 +84,14 @@ const answerWith = (status: number, code: string) => (route: Route) =>
 const faults = {
   conflict: answerWith(409, "conflict"),
   async lateReset(route: Route) {
-    await route.request().frame().page().clock.fastForward(3_000);
+    const page = route.request().frame().page();
+    // For a job, the page asks meanwhile whether it was accepted, and goes on waiting.
+    const startsJob = /\/(jobs|correct)$/.test(route.request().url());
+    for (const _ of [1, 2]) {
+      const asked = startsJob && page.waitForResponse("**/activity/requests/*");
+      await page.clock.fastForward(1_500);
+      await asked;
+    }
     await route.abort("connectionreset");
   },
   badGateway: (route: Route) =>

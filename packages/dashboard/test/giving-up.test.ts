@@ -71,7 +71,7 @@ test("an unfinished notification says that its rows are committed, also after a 
   await says(rowOf(stopped), COMMITTED);
   await says(rowOf(twice), "it can never finish");
   expect(await textOf(rowOf("before once"))).not.toContain("committed");
-  expect((await exportCsv(page)).filter((line) => line.endsWith(',"committed"'))).toHaveLength(2);
+  expect((await exportCsv(page)).filter((line) => line.includes(',"committed",'))).toHaveLength(2);
   await rowOf(stopped).getByRole("link").click();
   await says(main, COMMITTED);
 

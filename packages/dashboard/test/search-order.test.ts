@@ -68,9 +68,9 @@ test("a guessed id is marked in the list, its export, its page and the event's p
   await says(main, /Dead letter C-42 \(guessed id\).*Dead letter refund-O-1001/);
   expect(await main.innerText()).not.toContain("An event with this id was recorded");
   const [header, guessed, stated] = await exportCsv(page);
-  expect(header).toMatch(/"event_id_guessed","recorded_at","stored_rows"$/);
-  expect(guessed).toMatch(/"C-42".*true"?,("")?,("")?$/);
-  expect(stated).toMatch(/"refund-O-1001".*,("")?,("")?,("")?$/);
+  expect(header).toMatch(/"event_id_guessed","recorded_at","stored_rows",/);
+  expect(guessed).toMatch(/"C-42".*true"?(,("")?){2},/);
+  expect(stated).toMatch(/"refund-O-1001".*(,("")?){5}$/);
   await page.goto(await pathOf("C-42"));
   await says(main, /C-42 \(guessed id\).*The id above is a guess.*Event with the guessed id/);
   await page.goto("/events/C-42");

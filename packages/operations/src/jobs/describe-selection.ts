@@ -18,7 +18,7 @@ export async function describeSelection(
   const { events } = request;
   if ("event_ids" in events && events.event_ids) return undefined;
   const { state, event_type, from, to }: c.EventFilter = { state: undefined, ...events };
-  // The page ends every filter at the present, which `matched_at` says already.
+  // The page ends every filter at its count, which `matched_at` says already.
   return { matched_at, state, event_type, from, to: to && to < matched_at ? to : undefined };
 }
 
