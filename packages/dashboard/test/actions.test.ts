@@ -244,7 +244,7 @@ const cases: Case[] = [
     name: "stop a job",
     path: "/jobs/{job_id}/stop",
     async open() {
-      const event_ids = ["j-1", "j-2", "j-3"];
+      const event_ids = ["j-1", "j-2", "j-3", "j-4", "j-5"];
       await putEvents(event_ids.map(buildStoppedRow));
       const job = { action: "event.republish", events: { event_ids }, rate_per_second: 0.1 };
       void act("POST", "/jobs", { ...job, reason: "Slowly" }).catch(() => undefined);
