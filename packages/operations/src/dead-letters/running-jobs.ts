@@ -7,8 +7,8 @@ import { findJobs, listOpenJobIds } from "@todoke/core/ops/jobs";
 import pMap from "p-map";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
+import { readStoredRequest } from "../base/job-request.ts";
 import type * as c from "../contract.ts";
-import { readStoredRequest } from "../jobs/stored-request.ts";
 
 interface Selection {
   readonly job: NonNullable<c.DeadLetterGroup["job"]>;

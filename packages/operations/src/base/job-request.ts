@@ -1,8 +1,8 @@
 // A job's request is stored so that the worker of an earlier release, too, cannot misread it.
 import { asObject } from "@todoke/core/base/object";
 import { readJobRequest } from "@todoke/core/ops/jobs";
-import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
+import type { OperationsContext } from "./context.ts";
 
 /**
  * After a rollback, a worker may not know `type_is` and `except_types`, and would discard or
