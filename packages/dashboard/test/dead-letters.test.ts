@@ -270,7 +270,7 @@ test("of two redrives, the later one lists what the other resolved, also on a ph
   await act("POST", "/jobs", { action: "dead_letters.redrive", letters, reason: "A colleague" });
   await untilOpen(1);
   await confirm(page, "The schema is fixed", "Redrive 3");
-  await updatesTo(jobsOf(page), /^Done 3 redriven: 2 resolved by another job, 1 recorded/);
+  await updatesTo(jobsOf(page), /^Done 3 processed: 2 resolved by another job, 1 recorded/);
   await jobsOf(page).getByRole("link", { name: "Results" }).first().click();
   const results = region(page, "Results");
   await says(results, /3 in total.*mine.*recorded.*both-1.*resolved by another job/);
