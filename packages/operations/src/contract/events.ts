@@ -173,7 +173,7 @@ export const EventExpiry = z
     description:
       "`next_day` counts the list `GET /events?expires_within=day`. No index has the TTL, so it examines the events that are old enough to expire. " +
       "It is exact if up to 100 of them expire, unless over 1,300 are finished. An estimate never exceeds the finished events. " +
-      "With more than 100 old events, the answer is cached for up to 25 minutes, or until an operator sends one of the counted events again.",
+      "With more than 100 old events, the answer is cached for up to 25 minutes. If an operator sends a counted event again, it is counted again, or is no longer `exact`.",
   });
 export type EventExpiry = z.infer<typeof EventExpiry>;
 
