@@ -1,7 +1,7 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import * as c from "@todoke/operations/contract";
 import { searchDeadLetters } from "@todoke/operations/dead-letters/search";
-import { lookUpEvents, searchEvents } from "@todoke/operations/lookup/search";
+import { lookUpEvents, searchEvents, searchTimerIds } from "@todoke/operations/lookup/search";
 import { toSearchTerms } from "@todoke/operations/lookup/search-terms";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
@@ -22,6 +22,10 @@ export const searchRoutes = (context: ApiContext) =>
       route("get", "/search/events", "viewer", "Search inside events", c.EventHits, step),
       async (http) =>
         http.json(await searchEvents(http.req.valid("query"), http.var.caller, context), 200),
+    )
+    .openapi(
+      route("get", "/search/timers", "viewer", "Search the ids of timers", c.TimerHits, step),
+      async (http) => http.json(await searchTimerIds(http.req.valid("query"), context), 200),
     )
     .openapi(
       route(

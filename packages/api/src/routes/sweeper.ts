@@ -1,7 +1,7 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import { countRuns, listRuns } from "@todoke/core/ops/sweeper-runs";
 import * as c from "@todoke/operations/contract";
-import { readNextTimers } from "@todoke/operations/events/timers";
+import { listTimers } from "@todoke/operations/events/timers";
 import { readSweeper } from "@todoke/operations/health/overview";
 import { setSweeperPause, sweepNow } from "@todoke/operations/health/sweeper";
 import type { ApiContext } from "../context.ts";
@@ -30,8 +30,10 @@ export const sweeperRoutes = (context: ApiContext) =>
       },
     )
     .openapi(
-      route("get", "/sweeper/timers", "viewer", "List the timers that are due next", c.NextTimers),
-      async (http) => http.json(await readNextTimers(context), 200),
+      route("get", "/sweeper/timers", "viewer", "List the waiting timers", c.NextTimers, {
+        query: c.TimerQuery,
+      }),
+      async (http) => http.json(await listTimers(http.req.valid("query"), context), 200),
     )
     .openapi(
       route("post", "/sweeper/run", "operator", "Run the sweeper now", c.SweepRun, {

@@ -3,6 +3,7 @@ import { EventId, Instant, nextCursor, PageQuery, Whole } from "./common.ts";
 import { DeadLetter } from "./dead-letters.ts";
 import { Event, Receipt } from "./events.ts";
 import { RetryingEvent } from "./retrying.ts";
+import { Timer } from "./timers.ts";
 import { markPayload } from "./visibility.ts";
 
 export const SearchQuery = z.object({
@@ -40,6 +41,11 @@ export const Found = z
       .optional()
       .describe(
         "More retrying events may hold the text: there are over 50 hits, a list is too long to search at once, or SNS did not answer. Ask `GET /retrying`.",
+      ),
+    timers: z
+      .array(Timer)
+      .describe(
+        "At most 50 waiting timers with the text in the id of their due event. Only about the next 30,000 are compared. `GET /search/timers` compares all, and ignores case.",
       ),
     waiting: Whole.optional().describe(
       "Messages in the event queue, which cannot be searched unless they are retrying. Absent if SQS is unavailable.",

@@ -1,24 +1,40 @@
-// The timers that an event has set, and those that are due next.
+// The timers that an event has set, and the list of all that wait.
 import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { pickTable } from "@todoke/core/dynamodb/handle";
 import { queryIndex } from "@todoke/core/inbox/indexes";
-import { findItems, findTimers } from "@todoke/core/inbox/reads";
+import { findItems } from "@todoke/core/inbox/reads";
 import type { InboxRow } from "@todoke/core/inbox/row";
-import { readTimer, TIMER_PARTITIONS, timerKey } from "@todoke/core/inbox/timer";
+import { readTimer, TIMER_PARTITIONS, timerKey, type WaitingTimer } from "@todoke/core/inbox/timer";
 import { readCausedBy } from "@todoke/core/messages/caused-by";
 import { countResponseBytes } from "../base/answer-size.ts";
 import type { OperationsContext } from "../base/context.ts";
+import type { PageRequest } from "../base/cursor.ts";
+import { readTimerPage, type TimerFilter } from "../base/timer-pages.ts";
 import type * as c from "../contract.ts";
 
 const LATE_MILLISECONDS = behindSeconds(limits.sweepIntervalSeconds) * 1_000;
 
-const judgeWaiting = (dueAt: string, now: number): c.Timer["state"] =>
-  now - Date.parse(dueAt) > LATE_MILLISECONDS ? "late" : "scheduled";
+function toTimer(timer: WaitingTimer, now: number): c.Timer {
+  const { eventId, eventType, dueAt, setAt, causedBy, body } = timer;
+  return {
+    event_id: eventId,
+    event_type: eventType,
+    due_at: dueAt,
+    set_at: setAt,
+    state: now - Date.parse(setAt ?? dueAt) > LATE_MILLISECONDS ? "late" : "scheduled",
+    set_by: readCausedBy(causedBy)?.event_id,
+    body,
+  };
+}
 
-const byDueTime = (a: c.Timer, b: c.Timer): number => a.due_at.localeCompare(b.due_at);
+const withoutBodies = (timers: readonly c.Timer[]): c.Timer[] =>
+  timers.map(({ body: _, ...timer }) => timer);
 
 /** An event can set 99 timers of 32 KiB, and its business rows need the rest of Lambda's 6 MB. */
 const BODIES_BYTES = 500_000;
+
+const withBodiesThatFit = (timers: c.Timer[]): c.Timer[] =>
+  countResponseBytes(timers) <= BODIES_BYTES ? timers : withoutBodies(timers);
 
 /** @returns earliest first, or undefined if the event has set none */
 export async function readTimersOfEvent(
@@ -32,42 +48,61 @@ export async function readTimersOfEvent(
     const item = items.get(timerKey(timer.event_id, set_by));
     // The sweeper deletes a timer only after SQS has accepted its event.
     if (item === undefined) return { ...timer, set_by, state: "fired" };
-    const body = readTimer(item)?.body;
-    if (body === undefined) return { ...timer, set_by, state: "erased" };
-    return { ...timer, set_by, state: judgeWaiting(timer.due_at, context.clock()), body };
+    const waiting = readTimer(item);
+    return waiting ? toTimer(waiting, context.clock()) : { ...timer, set_by, state: "erased" };
   });
-  const fits = countResponseBytes(timers) <= BODIES_BYTES;
-  return (fits ? timers : timers.map(({ body: _, ...timer }) => timer)).toSorted(byDueTime);
+  return withBodiesThatFit(timers.toSorted((a, b) => a.due_at.localeCompare(b.due_at)));
+}
+
+/** One page of the waiting timers, earliest first, without their messages. */
+export async function findWaitingTimers(
+  filter: TimerFilter,
+  page: PageRequest,
+  context: OperationsContext,
+): Promise<c.TimerHits> {
+  const { timers, cursor } = await readTimerPage(filter, page, context);
+  const items = timers.map((timer) => toTimer(timer, context.clock()));
+  return { items: withoutBodies(items), next_cursor: cursor };
+}
+
+/** As {@link findWaitingTimers}. The timers of one id also have their messages. */
+export async function listTimers(
+  { event_id, id_prefix, type, ...page }: c.TimerQuery,
+  context: OperationsContext,
+): Promise<c.NextTimers> {
+  const prefix = event_id ?? id_prefix;
+  const filter: TimerFilter = {
+    idTerms: prefix === undefined ? undefined : [prefix],
+    hasId: event_id === undefined ? undefined : (id) => id === event_id,
+    type,
+  };
+  const [{ timers, cursor }, total] = await Promise.all([
+    readTimerPage(filter, page, context),
+    countTimers(context),
+  ]);
+  const items = timers.map((timer) => toTimer(timer, context.clock()));
+  return {
+    items: event_id === undefined ? withoutBodies(items) : withBodiesThatFit(items),
+    next_cursor: cursor,
+    total,
+  };
 }
 
 /** An exact count would read all keys. */
 const COUNTED_PER_PARTITION = 250;
-const NEXT_TIMERS = 10;
 
-export async function readNextTimers(context: OperationsContext): Promise<c.NextTimers> {
+async function countTimers(context: OperationsContext): Promise<c.Count> {
   const pages = await Promise.all(
     TIMER_PARTITIONS.map((partition) =>
       queryIndex(
         context,
         { index: "pending", partition, due: {} },
-        { limit: COUNTED_PER_PARTITION },
+        { limit: COUNTED_PER_PARTITION, isCount: true },
       ),
     ),
   );
-  const entries = pages.flatMap((page) => page.entries);
-  const nextKeys = entries
-    .toSorted((a, b) => (a.time + a.id < b.time + b.id ? -1 : 1))
-    .slice(0, NEXT_TIMERS)
-    .map(({ id }) => id);
-  const timers = await findTimers(context, nextKeys, { isConsistent: false });
   return {
-    items: timers.map(({ eventId, eventType, dueAt, causedBy }) => ({
-      event_id: eventId,
-      event_type: eventType,
-      due_at: dueAt,
-      state: judgeWaiting(dueAt, context.clock()),
-      set_by: readCausedBy(causedBy)?.event_id,
-    })),
-    total: { count: entries.length, capped: pages.some(({ lastKey }) => lastKey !== undefined) },
+    count: pages.reduce((sum, { count }) => sum + count, 0),
+    capped: pages.some(({ lastKey }) => lastKey !== undefined),
   };
 }

@@ -11,6 +11,7 @@ import { parseTraceId } from "@todoke/core/messages/trace";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import { countMessages } from "../base/queues.ts";
+import type { TimerFilter } from "../base/timer-pages.ts";
 import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { readDeadLettersOfEvent } from "../dead-letters/search.ts";
@@ -23,6 +24,7 @@ import {
   readRows,
   type ShardPosition,
 } from "../events/events.ts";
+import { findWaitingTimers } from "../events/timers.ts";
 import { toEvent } from "../events/view.ts";
 import { findRetrying } from "../retrying/list.ts";
 import { readRetriesOfEvent } from "../retrying/of-event.ts";
@@ -37,7 +39,7 @@ import { addUndeliveredTo } from "./undelivered.ts";
 
 const MAX_LOOKUP_HITS = 50;
 
-/** Finds events by id, by the beginning of an id, or by the key of a business row. */
+/** Finds events by id, by the beginning of an id, or by the key of a business row, and timers by a part of their id. */
 export async function lookUpEvents(
   text: string,
   caller: Caller,
@@ -45,17 +47,20 @@ export async function lookUpEvents(
 ): Promise<c.Found> {
   const terms = toSearchTerms(text);
   const isOperator = hasRole(caller, "operator");
-  const [byPrefix, writerIds, deadLetters, retriesById, retriesByText, queue] = await Promise.all([
-    queryIdsByPrefix(terms, context),
-    isOperator ? findWriterIds(terms, context) : [],
-    Promise.all(
-      terms.map((id) => readDeadLettersOfEvent(id, caller, context, { bodies: id === text })),
-    ),
-    Promise.all(terms.map((id) => readRetriesOfEvent(id, context))),
-    isOperator ? findRetrying(terms, caller, context) : undefined,
-    // The hits are still useful while SQS is unavailable.
-    countMessages(context.queues.events, context).catch(() => undefined),
-  ]);
+  const timerFilter: TimerFilter = { idTerms: [text, ...terms], hasId: (id) => hasAny(id, terms) };
+  const [byPrefix, writerIds, deadLetters, retriesById, retriesByText, timers, queue] =
+    await Promise.all([
+      queryIdsByPrefix(terms, context),
+      isOperator ? findWriterIds(terms, context) : [],
+      Promise.all(
+        terms.map((id) => readDeadLettersOfEvent(id, caller, context, { bodies: id === text })),
+      ),
+      Promise.all(terms.map((id) => readRetriesOfEvent(id, context))),
+      isOperator ? findRetrying(terms, caller, context) : undefined,
+      findWaitingTimers(timerFilter, { limit: MAX_LOOKUP_HITS }, context),
+      // The hits are still useful while SQS is unavailable.
+      countMessages(context.queues.events, context).catch(() => undefined),
+    ]);
   // An event with a receipt and no inbox row is shown as expired. So the receipts are read first:
   // in the other order, an event that is recorded between the two reads would look expired.
   const receipts = await readReceipts([...new Set([...terms, ...writerIds])], context);
@@ -76,10 +81,14 @@ export async function lookUpEvents(
     closed_letters: deadLetters.flat().filter(({ status }) => status !== "open"),
     retrying: [...new Map(retries.map((retry) => [retry.id, retry])).values()],
     retrying_incomplete: retriesByText?.isIncomplete || undefined,
+    timers: timers.items,
     waiting: queue && queue.waiting + queue.in_flight,
     since: byPrefix.since,
   };
 }
+
+const hasAny = (text: string, terms: readonly string[]): boolean =>
+  terms.some((term) => text.includes(term));
 
 const addUndeliveredAndRetrying = async (
   events: readonly c.Event[],
@@ -239,6 +248,16 @@ export async function searchEvents(
       shards: [...skipped, ...unfinished.flat()],
     }),
   };
+}
+
+/** One step of a search through the ids of all waiting timers, ignoring case and character width. */
+export function searchTimerIds(
+  { text, cursor }: c.SearchStepQuery,
+  context: OperationsContext,
+): Promise<c.TimerHits> {
+  const terms = toSearchTerms(text).map(foldText);
+  const hasId = (id: string) => hasAny(foldText(id), terms);
+  return findWaitingTimers({ hasId }, { limit: STEP_HITS, cursor }, context);
 }
 
 function buildSearchText(id: string, row: InboxRow | undefined): string {
