@@ -23,6 +23,8 @@ export const errorCases = [
   "only_in_postgres",
   // A timer for another time has used the id of this timer's event.
   "other_timer",
+  // The event is a timer's, so no producer can correct it or send it again.
+  "due_event",
   // The row that proves the producer's commit may have been deleted.
   "commit_too_old",
 ] as const;

@@ -1,6 +1,7 @@
 import { printable } from "../base/text.ts";
 import type { EventType, Registry } from "../definition/event.ts";
 import { toEventId } from "../definition/event-id.ts";
+import { findDueTime } from "../messages/caused-by.ts";
 import {
   EVENT_TYPE_ATTRIBUTE,
   type Message,
@@ -63,11 +64,7 @@ export function findEventType(run: Run): EventType | EventContent {
     return { ...refuseEvent("unknown_type", detail, run), facts: { ...facts, mistake: true } };
   }
   return {
-    ...refuseEvent(
-      "unknown_type",
-      describeUnknownType(typeName, typeName === stated, message, registry),
-      run,
-    ),
+    ...refuseEvent("unknown_type", describeUnknownType(typeName, typeName === stated, run), run),
     facts,
   };
 }
@@ -150,8 +147,7 @@ function findAcceptedUndecoded(
 function describeUnknownType(
   type: string | undefined,
   isStated: boolean,
-  message: Message,
-  registry: Registry,
+  { reading: { message }, registry, arrival }: Run,
 ): string {
   const registered = `Registered types: ${registry.types.join(", ") || "none"}`;
   if (classifyValue(type) === "promise")
@@ -160,6 +156,8 @@ function describeUnknownType(
     const cause = registry.typeOf ? "typeOf() returned none" : "the consumer has no typeOf()";
     return `The message states no event type, and ${cause}. Return its type from typeOf(). ${registered}`;
   }
+  if (isStated && findDueTime(arrival.record) !== undefined)
+    return `"${printable(type, 100)}" is not registered. A timer has sent it, so keep its definition in events, or its type in aliases, until no such timer waits. ${registered}`;
   const unprefixed = isStated ? removeWebhookPrefix(type, message) : undefined;
   if (unprefixed !== undefined && registry.find(unprefixed))
     return `"${printable(type, 100)}" is not registered, but "${unprefixed}" is. A webhook adds its name to each type, so define the type with that prefix. ${registered}`;

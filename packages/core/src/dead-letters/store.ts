@@ -197,9 +197,10 @@ function toFailureColumns(failure: FailedMessage) {
   const error = detail && normalizeError(reason, detail, facts);
   // The ids of stored groups of crashes are hashes of this text.
   const cause = facts.case === "crashed" ? OLD_CRASHED : (placeOfError(reason, facts) ?? error);
-  // The dashboard's card for a group names the sender, so all rows of a group must have the same
-  // one.
-  const owner = subscriber ?? facts.sender;
+  // The dashboard's card for a group names the sender, or says that timers have sent its events. So
+  // that must be true of all its rows.
+  const owner =
+    subscriber ?? facts.sender ?? (facts.case === "due_event" ? [facts.case] : undefined);
   return {
     group: sha256Hex(JSON.stringify([kind, event_type, owner, reason, cause])).slice(0, 16),
     reason,

@@ -48,6 +48,8 @@ export const SweepRunEntity = new Entity({
     oldest_pending_seconds: { type: "number", required: true },
     /** All rows that are stopped at the end of the run. Missing if they were not counted. */
     parked_now: { type: "number" },
+    /** The timers that a scheduled run has sent. Missing if it sent none. Stored runs can lack it too. */
+    timers_sent: { type: "number" },
     /** Why the run ended early, or the last error of a row. */
     error: { type: "string" },
     ttl: { type: "number" },

@@ -110,9 +110,10 @@ export function buildReasonAdvice(
   const likely = Object.hasOwn(words.cases, error_case ?? "")
     ? undefined
     : words.likely[group.reason];
-  const steps = isBrief
+  const usualSteps = isBrief
     ? (byFacts ?? likely ?? texts.action)
     : [byFacts, texts.action].filter(Boolean).join(words.otherwise);
+  const steps = (error_case === "due_event" && words.forDueEvent[group.reason]) || usualSteps;
   const action = steps + describeEarlierAttemptOfAny(group, format);
   return isBrief ? action : `${texts.means} ${action}`;
 }

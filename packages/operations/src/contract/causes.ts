@@ -322,6 +322,15 @@ const rows = {
     alert: "never",
     error: "aws",
   },
+  timers_broken: {
+    part: "none",
+    mark: "none",
+    rank: 207,
+    rankAsInfo: 290,
+    page: "/sweeper",
+    alert: { about: "timers", name: "broken", per: ["reason", "event_types"], endsWith: "absence" },
+    error: "payload",
+  },
   timers_waiting: {
     part: "none",
     mark: "none",
@@ -399,6 +408,8 @@ export const causeMeanings: Readonly<Record<CauseCode, string>> = {
   subscriber_failing: "a subscriber reports errors",
   task_failing: "a task of the sweeper keeps failing. Its `reason` is the task's name",
   timers_waiting: "due timers wait. Its `reason` is that of `sweeper.timers_waiting`",
+  timers_broken:
+    "the consumer would refuse or ignore `count` waiting timers of one type. Its `reason` is that of `sweeper.broken_timers`",
   parked: "there are stopped events",
   dead_letters:
     "there are open dead letters. With `count`, they are only in the dead-letter queue until the sweeper's next run",

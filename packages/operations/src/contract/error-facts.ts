@@ -26,6 +26,7 @@ export const ErrorFields = z.object({
         "`rerun_missed`: a job was to run it again, and it has no new receipt. `rerun_expired`: the same, and its event has expired, so it cannot be sent. " +
         "`only_in_postgres`: Postgres has a receipt with other content, and the inbox does not know the id. " +
         "`other_timer`: a timer for another time has used the id of this timer's event. " +
+        "`due_event`: a timer has sent the event, and no producer. " +
         "`commit_too_old`: the proof of the producer's commit may have been deleted. " +
         "`table_inaccessible`: a table does not exist, or access to it is denied.",
     ),

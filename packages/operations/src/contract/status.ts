@@ -221,7 +221,7 @@ export const Cause = z
     error: markError(shortenCauseError)
       .optional()
       .describe(
-        "Viewers get only the error's class. For `not_yet`: the text of `NotYet`, for operators.",
+        "Viewers get only the error's class. For `not_yet`: the text of `NotYet`, for operators. For `timers_broken`: why the first is refused, for operators.",
       ),
     ...ErrorFields.shape,
     event_types: z
@@ -236,7 +236,7 @@ export const Cause = z
     webhook: PublicText.optional().describe("For `webhook_refused`, if its name is known."),
     accepted_at: Instant.optional().describe("`webhook` has accepted a request after `failed_at`."),
     deadline: Instant.optional().describe(
-      "For `not_yet`: about when the first wait ends. With `accepted_at`: when the problem ends. For `lost_work`: a day after `failed_at`, for older callers.",
+      "For `not_yet`: about when the first wait ends. For `timers_broken`: when the first timer is due. With `accepted_at`: when the problem ends. For `lost_work`: a day after `failed_at`, for older callers.",
     ),
     shown_until: Instant.optional().describe("For `lost_work`: when it ends without a mark."),
     past_half: Whole.optional().describe("For `not_yet`: how many have used half of their time."),

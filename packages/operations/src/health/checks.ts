@@ -14,8 +14,13 @@ const TIMEOUT_MILLISECONDS = 8_000;
 /**
  * Checks what a correct deploy cannot rule out, for the System page and for `todoke check`. A check
  * that fails or hangs does not affect the others.
+ *
+ * @param dateAheadMilliseconds how far the sandbox has moved `Date` in this process
  */
-export async function runChecks(context: ScheduleContext): Promise<c.Check[]> {
+export async function runChecks(
+  context: ScheduleContext,
+  dateAheadMilliseconds = 0,
+): Promise<c.Check[]> {
   const check = async (id: c.Check["id"], result: Promise<Result>): Promise<c.Check> => ({
     id,
     ...(await withDeadline(TIMEOUT_MILLISECONDS, "AWS", result).catch(() => UNKNOWN)),
@@ -24,7 +29,7 @@ export async function runChecks(context: ScheduleContext): Promise<c.Check[]> {
     check("subscriptions", checkSubscriptions(context)),
     check("schedule", checkSchedule(context)),
     check("pending_ttl", checkPendingTtl(context)),
-    check("clock", checkClock(context)),
+    check("clock", checkClock(context, dateAheadMilliseconds)),
   ]);
 }
 
@@ -82,11 +87,14 @@ async function checkPendingTtl(context: ScheduleContext): Promise<Result> {
 const WARNING_SECONDS = 30;
 
 /** Compares the machine's clock, which the sandbox does not move, with DynamoDB's `Date` header. */
-async function checkClock(context: ScheduleContext): Promise<Result> {
+async function checkClock(
+  context: ScheduleContext,
+  dateAheadMilliseconds: number,
+): Promise<Result> {
   const sentAt = await readServerTime(context);
   if (Number.isNaN(sentAt)) return UNKNOWN;
   // The header has whole seconds, and network time makes our clock look ahead.
-  const ahead_seconds = Math.round((Date.now() - sentAt) / 1_000);
+  const ahead_seconds = Math.round((Date.now() - dateAheadMilliseconds - sentAt) / 1_000);
   return {
     result: Math.abs(ahead_seconds) < WARNING_SECONDS ? "ok" : "warning",
     facts: { ahead_seconds },

@@ -3,6 +3,7 @@
 import { printable } from "@todoke/core/base/text";
 import type { Clock } from "@todoke/core/base/time";
 import { createFormat, type Format } from "@todoke/i18n/format/format";
+import { alertWords } from "@todoke/i18n/locales/alerts";
 import { words as en } from "@todoke/i18n/locales/en";
 import { words as ja } from "@todoke/i18n/locales/ja";
 import type { Alert, KnownProblem } from "./plan.ts";
@@ -46,7 +47,8 @@ export function buildAlertMessage(
   settings: AlertSettings,
   format: Format,
 ): AlertMessage {
-  const { state, alerts } = format.t().overview;
+  const { state } = format.t().overview;
+  const alerts = alertWords[settings.language ?? "en"];
   const zone = alerts.zone(chooseTimeZone(settings));
   const toMessage = (sentence: string, lines: readonly (string | undefined)[], path: string) => ({
     heading: toOneLine(`[${settings.name}] ${sentence}`),

@@ -40,6 +40,7 @@ import {
 } from "./subscribers.ts";
 import { describeCheck } from "./system.ts";
 import { checkTable } from "./tables.ts";
+import { describeTimers } from "./timers.ts";
 
 /**
  * Runs all checks of `todoke check` for one component. They are listed along the path of an event.
@@ -133,7 +134,7 @@ async function probeReader(
   return probed.answer && hasRelay ? probeFunction(mappedFunctionName, options, lambda) : probed;
 }
 
-/** The sweeper also runs the checks of the System page. Unlike the API, it always exists. */
+/** The sweeper also runs the checks of the System page and of the timers. Unlike the API, it always exists. */
 async function checkSweeper(
   { sweeper, alarmTopic }: DeployedComponent,
   { lambda }: Clients,
@@ -154,13 +155,14 @@ async function checkSweeper(
   );
   const deployedAt = Date.parse((await settings.catch(() => undefined))?.LastModified ?? "");
   // If the probe got no response, `functionCheck` says why.
-  const checks = (await probed.catch(() => undefined))?.answer?.checks ?? [];
+  const { checks = [], timers } = (await probed.catch(() => undefined))?.answer ?? {};
   return [
     functionCheck,
     ...checks.map((systemCheck) => ({
       id: systemCheck.id,
       ...describeCheck(systemCheck, deployedAt),
     })),
+    ...(timers ? describeTimers(timers) : []),
   ];
 }
 

@@ -13,6 +13,7 @@ import {
   sendProbe,
 } from "@todoke/operations/base/invoke";
 import type { Check } from "@todoke/operations/contract";
+import type { TimerCheckResult } from "@todoke/operations/health/timer-check";
 import {
   type Finding,
   type Findings,
@@ -28,8 +29,11 @@ const TIMEOUT_MILLISECONDS = 60_000;
 
 export interface Probed {
   readonly findings: Findings;
-  /** Undefined unless Todoke's handler has answered. Only the sweeper gives `checks`. */
-  readonly answer?: ProbeAnswer & { readonly checks?: readonly Check[] };
+  /** Undefined unless Todoke's handler has answered. Only the sweeper gives `checks` and `timers`. */
+  readonly answer?: ProbeAnswer & {
+    readonly checks?: readonly Check[];
+    readonly timers?: Partial<TimerCheckResult>;
+  };
 }
 
 /**
@@ -75,7 +79,7 @@ export async function probeFunction(
 }
 
 const NOT_CHECKED = "It starts, but its access was not checked.";
-const WRAPPER_REMEDY =
+export const WRAPPER_REMEDY =
   "Pass an event with todokeProbe to the handler that Todoke has made, and return its result.";
 
 async function interpretProbeResult(

@@ -46,7 +46,7 @@ export function describeCheck({ id, result, facts }: Check, deployedAt: number):
         ? ok("The sweeper's clock agrees with DynamoDB's.")
         : warning(
             `The sweeper's clock is ${facts.ahead_seconds} seconds ahead of DynamoDB's.`,
-            "On Lambda, AWS sets the clock: check again, and contact AWS Support if it stays wrong. On a laptop, set its clock or reset the sandbox.",
+            "AWS sets both clocks. Check again, and contact AWS Support if it stays wrong.",
           );
   }
 }

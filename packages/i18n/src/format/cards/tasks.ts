@@ -1,4 +1,5 @@
-// The overview's cards for the sweeper's tasks: one that keeps failing, and timers that wait.
+// The overview's cards for the sweeper's tasks: one that keeps failing, and timers that wait or
+// are broken.
 
 import type { Cause } from "@todoke/operations/contract";
 import type { Format } from "../format.ts";
@@ -30,7 +31,38 @@ export function buildTaskCard(cause: Cause, { t, moment, relative }: Format): Ca
   };
 }
 
+function describeBrokenTimers(cause: Cause, { t, number, moment }: Format): Wording {
+  const { reason = "", count = 0, deadline = "", event_types: [type = ""] = [] } = cause;
+  const words = t().timers.broken;
+  const common = {
+    effect: words.effect(number(count), moment(deadline)),
+    button: t().overview.buttons.sweeper,
+    href: `/sweeper?${new URLSearchParams({ type })}`,
+  };
+  if (reason === "ignored_by_name")
+    return { ...common, title: words.ignored(type), advice: words.named };
+  if (reason === "ignored")
+    return {
+      ...common,
+      title: words.ignored(type),
+      advice: words.handle,
+      afterwards: words.lost,
+    };
+  return {
+    ...common,
+    title: words.refused(type),
+    advice: words.accept,
+    afterwards: words.redrive,
+    errorHint: cause.error === undefined ? words.errorHint : undefined,
+  };
+}
+
 export const taskCards = {
+  timers_broken: ({ cause, format, lastDeploy }: CardFacts): Wording => ({
+    ...describeBrokenTimers(cause, format),
+    notes: [cause.reason, lastDeploy],
+  }),
+
   task_failing: ({ cause, format }: CardFacts): Card => buildTaskCard(cause, format),
 
   timers_waiting({ overview, format, buttons, since }: CardFacts): Wording {

@@ -237,6 +237,16 @@ const bySender: Readonly<Record<string, (name: string) => string>> = {
     `The subscriber \`${name}\` has sent this follow-up. If it is in a loop, fix it, and discard this one. Otherwise redrive.`,
 };
 
+/** For the events of timers, by reason, in place of the advice about a producer. */
+const forDueEvent: Readonly<Record<string, string>> = {
+  payload_mismatch:
+    "A timer has sent this event, and another event has used its id. If they are two events, give this one a new id, and redrive. Discard it only if it repeats the recorded one.",
+  unknown_type:
+    "A timer has sent this event, and a deploy has removed its type. Deploy its definition, or add the type to `aliases`, then redrive.",
+  schema_failed:
+    "A timer has sent this event, and the schema has changed since the timer was set. Deploy a schema that also accepts the old payload, then redrive.",
+};
+
 /** Labels in Activity, by the action of the audit row. */
 export const actions = {
   "dead_letters.redrive": "Redrove dead letters",
@@ -270,6 +280,7 @@ export const words = {
     likely,
     byCase,
     bySender,
+    forDueEvent,
     unconfirmed:
       "Open the link in the dead letter to confirm the SNS subscription, then discard it. A redrive does not help.",
     confirmSubscription: "Confirm the subscription",

@@ -76,15 +76,6 @@ export const words = {
       dead_letter: "Review and resolve",
       undelivered: "Review and send again",
     },
-    alerts: {
-      over: "This problem is over: ",
-      silent: "No longer shown, and not marked as fixed: ",
-      unconfirmed: "Sent again, not confirmed: ",
-      noReceipts:
-        "Todoke has found no receipt for some of them. Check that the subscriber got them.",
-      began: (at: string) => `Began at ${at}`,
-      zone: (zone: string) => `Times in ${zone}`,
-    },
     cards: {
       sources: {
         consumer: "The consumer",

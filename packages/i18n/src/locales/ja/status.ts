@@ -69,15 +69,6 @@ export const words: typeof english = {
       undelivered: "確認して再送",
       types: "イベント種別を開く",
     },
-    alerts: {
-      over: "次の問題は解消しました：",
-      silent: "対応済みにならないまま、表示期限を過ぎました：",
-      unconfirmed: "再送済み（処理は未確認）：",
-      noReceipts:
-        "処理済みの記録を確認できない通知があります。サブスクライバーに届いたか確認してください。",
-      began: (at) => `発生：${at}`,
-      zone: (zone) => `時刻は ${zone}`,
-    },
     cards: {
       sources: {
         consumer: "コンシューマー",

@@ -27,7 +27,7 @@ import {
   summarizeFailures,
 } from "./retries.ts";
 import { findMissingSubscribers, summarizeSubscriberErrors } from "./subscribers.ts";
-import { describeFailingTasks, describeWaitingTimers } from "./sweeper.ts";
+import { describeBrokenTimers, describeFailingTasks, describeWaitingTimers } from "./sweeper.ts";
 import { findIgnoringDeploy } from "./traffic.ts";
 import { describeWaits } from "./waits.ts";
 import { describeWebhooks } from "./webhooks.ts";
@@ -77,6 +77,7 @@ export const findCauses = (situation: Situation): c.Cause[] =>
     ...describeSweeper(situation),
     ...describeFailingTasks(situation.sweeper.failing_tasks),
     ...describeWaitingTimers(situation.sweeper),
+    ...describeBrokenTimers(situation.sweeper),
     ...describeGivenUp(situation),
     ...describeAlertFailure(situation),
   ].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));

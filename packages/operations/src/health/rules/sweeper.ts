@@ -35,6 +35,16 @@ export const describeFailingTasks = (tasks: c.Sweeper["failing_tasks"] = []): c.
 export const describeWaitingTimers = ({ timers_waiting }: c.Sweeper): c.Cause[] =>
   timers_waiting ? [{ code: "timers_waiting", severity: "info", ...timers_waiting }] : [];
 
+export const describeBrokenTimers = ({ broken_timers = [] }: c.Sweeper): c.Cause[] =>
+  broken_timers.map(({ event_type, first_due_at, found_at, ...details }) => ({
+    code: "timers_broken",
+    severity: details.reason === "ignored_by_name" ? "info" : "warning",
+    event_types: [event_type],
+    since: found_at,
+    deadline: first_due_at,
+    ...details,
+  }));
+
 /** The sweeper's state, from its last runs and its pause. */
 export function judgeSweeper(
   { flag, runs, intervalSeconds }: SweeperFacts,
@@ -63,6 +73,7 @@ export function judgeSweeper(
     state: chooseState(),
     failing_tasks: listFailingTasks(flag),
     timers_waiting: flag?.timers?.waiting,
+    broken_timers: flag?.timer_check?.broken.length ? [...flag.timer_check.broken] : undefined,
     pause,
     last_run: lastRun,
     missed_runs: missedRuns,
