@@ -32,7 +32,7 @@ export interface Sandbox {
   /** Needs a demo: see `has_demo`. */
   send(body: c.SendBody): Promise<c.SentEvents>;
   sendMessages(bodies: readonly string[]): Promise<void>;
-  moveClock(seconds: number): Promise<c.ClockMoved>;
+  moveClock(body: c.ClockBody): Promise<c.ClockMoved>;
   /** Stops a demo event, as the sweeper would. @returns its id */
   stopEvent(caller: string): Promise<string>;
   /** Makes SNS refuse one notification, so that its event is pending. No fault remains. */

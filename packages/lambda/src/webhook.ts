@@ -15,6 +15,7 @@ import {
 import { type NotAccepted, receiveWebhook } from "@todoke/core/webhooks/receive";
 import { createWarningLogger, log } from "./log.ts";
 import { createSendDeadline, sendToComponent } from "./send.ts";
+import { clockAhead } from "./settings.ts";
 import { countWebhookRequest, explainUncounted } from "./webhook-metrics.ts";
 
 // Apps derive their own types from the signature of `webhook`, and those could stop compiling if
@@ -73,7 +74,8 @@ export function webhook<Use extends string = "call">(
   const { to } = options;
   return (request) =>
     receiveWebhook(request, endpoint, {
-      clock: Date.now,
+      // A signature has the provider's time, which the local sandbox does not move.
+      clock: () => Date.now() - clockAhead(),
       async send(events) {
         // The route must answer 503, and log why, before its function times out.
         await sendToComponent(events, createSendDeadline(events), to);

@@ -38,6 +38,7 @@ route("Old", { runtime: "nodejs22.x" });`;
 const echo = `import { existsSync } from "node:fs";
 import { VERSION } from "./version.ts";
 export const handler = async (event) => {
+  if (event.rawPath === "/now") return [Date.now(), event.requestContext.timeEpoch];
   if (event.rawPath === "/throw") throw new RangeError("no");
   if (event.rawPath === "/reject") return new Promise(() => Promise.reject(new RangeError("late")));
   if (event.rawPath === "/slow") {
@@ -175,7 +176,7 @@ describe("todoke start", () => {
     await local.prints(/^\[Api\] POST \/webhooks\/stripe: 401$/m);
   });
 
-  test("a moved clock does not make a signature too old", async () => {
+  test("a route has the moved clock, which does not make a signature too old", async () => {
     const [, dashboard] = /Dashboard +(\S+)/.exec(local.output()) ?? [];
     const moved = await fetch(`${dashboard}/api/v1/sandbox/clock`, {
       method: "POST",
@@ -183,6 +184,8 @@ describe("todoke start", () => {
       body: JSON.stringify({ seconds: 3_600 }),
     });
     expect([moved.status, (await pay("evt_3")).status]).toEqual([200, 200]);
+    const times: number[] = Object(await (await call("now")).json());
+    expect(times.map((time) => Math.round((time - Date.now()) / 3_600_000))).toEqual([1, 1]);
   });
 
   test("a saved template takes effect", async () => {

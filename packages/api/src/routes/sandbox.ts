@@ -80,7 +80,7 @@ export const sandboxRoutes = (context: ApiContext, once = createOnce()) =>
         { body: c.ClockBody },
       ),
       async (http) => {
-        const move = () => requireSandbox(context).moveClock(http.req.valid("json").seconds);
+        const move = () => requireSandbox(context).moveClock(http.req.valid("json"));
         return http.json(await once(http, move), 200);
       },
     )

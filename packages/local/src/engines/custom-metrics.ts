@@ -19,7 +19,7 @@ const asArray = (value: unknown): unknown[] => (Array.isArray(value) ? value : [
  * by minute: on a laptop, a refused webhook request and its fix are often in the same minute.
  *
  * @param now the local system's clock, which can be moved. A line gets this time and not its own,
- * because the function of a route does not have that clock.
+ * because a server that `todoke exec` runs does not have that clock.
  */
 export function createCustomMetrics(now: Clock) {
   const seriesByKey = new Map<string, Series>();

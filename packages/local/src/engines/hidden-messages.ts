@@ -7,6 +7,8 @@ export interface HiddenMessage {
   readonly receiptHandle: string;
   /** The latest ChangeMessageVisibility since that receive, if there was one. */
   changedSeconds(): number | undefined;
+  /** In epoch milliseconds, by the machine's clock. */
+  visibleAt(): number;
   /** Makes it visible earlier. */
   shorten(milliseconds: number): void;
   /** Raises its receive count to this number, unless it is higher. */
@@ -23,6 +25,7 @@ export function findHiddenMessage(
   return {
     receiptHandle,
     changedSeconds: () => getChangedVisibility(inflight),
+    visibleAt: () => inflight.visibilityDeadline,
     shorten(milliseconds) {
       inflight.visibilityDeadline -= milliseconds;
     },

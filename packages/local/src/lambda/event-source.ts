@@ -104,6 +104,8 @@ export function startEventSource(options: EventSourceOptions) {
   /** Messages that did not fit the last batch. They start the next one. */
   let carriedOver: LambdaRecord[] = [];
   let paused = options.startPaused ? Promise.withResolvers<void>() : undefined;
+  /** How many callers of `skipBatchWindow` have not finished. */
+  let windowSkips = 0;
   let delivering: Promise<void> | undefined;
   const isEnding = () => stopping.signal.aborted || paused !== undefined;
 
@@ -143,7 +145,8 @@ export function startEventSource(options: EventSourceOptions) {
         // takes whole seconds. Without a pause, the loop would spin.
         if (received.length === 0 && seconds === 0) await wait(50);
       }
-      if (batch.length === 0) closesAt = Date.now() + batchWindowSeconds * 1_000;
+      if (batch.length === 0)
+        closesAt = Date.now() + (windowSkips > 0 ? 0 : batchWindowSeconds * 1_000);
       for (const [index, record] of received.entries()) {
         bytes += Buffer.byteLength(JSON.stringify(record)) + 1;
         if (batch.length > 0 && bytes > PAYLOAD_BYTES) {
@@ -226,6 +229,13 @@ export function startEventSource(options: EventSourceOptions) {
       [...batches].find(([, records]) =>
         records.some((record) => record.receiptHandle === handle),
       )?.[0],
+    /** While the sandbox's clock passes through time, a batch does not wait for more messages. @returns the end of that */
+    skipBatchWindow(): () => void {
+      windowSkips += 1;
+      return () => {
+        windowSkips -= 1;
+      };
+    },
     /** Resolves when nothing more is received, and no batch is running. */
     async pause() {
       paused ??= Promise.withResolvers();

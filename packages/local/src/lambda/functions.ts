@@ -96,6 +96,7 @@ export function createFunctions(options: FunctionsOptions) {
       source: relative(".", definition.module),
       handler: definition.export,
       runtime: definition.runtime,
+      aheadMilliseconds: () => clock.aheadMilliseconds,
       environment: {
         ...buildAwsVariables(aws.gateway.endpointFor(workerOptions.name), app),
         // SST's error for a missing link has this name. As on Lambda, all instances have the same.
@@ -130,17 +131,13 @@ export function createFunctions(options: FunctionsOptions) {
         bundle: bundle.file,
         environment,
         timeoutMilliseconds: timeoutSeconds * 1_000,
-        aheadMilliseconds: () => clock.aheadMilliseconds,
       });
       processes.set(name, worker);
       // The sweeper's next process has the same name, and may already have replaced this one.
       void worker.ended.then(() => processes.get(name) === worker && processes.delete(name));
       return worker;
     },
-    /**
-     * A route ends its processes itself, so that a reload does not break a request. It has the
-     * machine's clock, because a webhook's signature holds the provider's time.
-     */
+    /** A route ends its processes itself, so that a reload does not break a request. */
     createRouteProcess(name: string, { file }: Bundle): Worker {
       const route = app.routes?.[name];
       if (!route) throw new Error(`The app has no route ${name}`);

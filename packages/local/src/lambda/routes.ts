@@ -5,6 +5,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { buffer } from "node:stream/consumers";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { isLoopback } from "@todoke/api/local-origin";
+import type { Clock } from "@todoke/core/base/time";
 import type { Route } from "../base/app.ts";
 import { close, listen } from "../base/server.ts";
 import { messageOf } from "../base/usage-error.ts";
@@ -28,6 +29,7 @@ type OnProblem = (problem: string, error?: unknown) => void;
 /** What a route needs of the running system. */
 export interface RouteHost {
   readonly concurrency: number;
+  readonly clock: Clock;
   /** @throws esbuild's `BuildFailure` */
   bundle(name: string): Promise<Bundle>;
   createProcess(name: string, bundle: Bundle): Worker;
@@ -201,7 +203,7 @@ async function handleRequest(
 ): Promise<UrlResponse> {
   if (isFromOtherSite(request)) return createRefusal(403, "Requests from other sites are refused.");
   if (route.cors && isPreflight(request)) return { status: 200, headers: {}, body: "" };
-  const event = toFunctionUrlEvent(request, await buffer(request), Date.now());
+  const event = toFunctionUrlEvent(request, await buffer(request), host.clock());
   const isTooLarge = (value: unknown) =>
     Buffer.byteLength(JSON.stringify(value)) > MAX_PAYLOAD_BYTES;
   if (isTooLarge(event)) return createRefusal(413, "Lambda accepts requests of up to 6 MiB.");

@@ -9,6 +9,7 @@ import type { Rule } from "../faults/faults.ts";
 import type { Call } from "../faults/wire.ts";
 import { isConsumer } from "../lambda/functions.ts";
 import { moveClockThroughPauses } from "../system/long-pauses.ts";
+import { passThroughTime } from "../system/passing-time.ts";
 import { type Demo, sendMessages, toMessage } from "../system/producer.ts";
 import type { System } from "../system/system.ts";
 import {
@@ -99,13 +100,11 @@ export function createSandbox(
       const { clients, messaging } = system;
       await sendMessages(clients.sqs, messaging.events.url, bodies.map(toMessage));
     },
-    async moveClock(seconds) {
-      await moveClockThroughPauses(system, seconds);
-      // Without a run, the sweeper would look late.
-      const runs = system.components.map(({ sweeper }) => sweeper.run());
-      await Promise.race([Promise.allSettled(runs), wait(5_000)]);
+    async moveClock({ seconds, mode }) {
+      const left = await (mode === "pass" ? passThroughTime : jump)(system, seconds);
       const rows_deleted = await system.expire();
-      return { clock_ahead_seconds: clockAheadSeconds(), rows_deleted };
+      const moved = { clock_ahead_seconds: clockAheadSeconds(), rows_deleted };
+      return left > 0 ? { ...moved, seconds_left: left } : moved;
     },
     /** Leaves a new demo event pending, and stops its retries. */
     async stopEvent(actor) {
@@ -154,6 +153,15 @@ export function createSandbox(
       return read();
     },
   };
+}
+
+/** @returns the seconds that are left, which are none */
+async function jump(system: System, seconds: number): Promise<number> {
+  await moveClockThroughPauses(system, seconds);
+  // Without a run, the sweeper would look late.
+  const runs = system.components.map(({ sweeper }) => sweeper.run());
+  await Promise.race([Promise.allSettled(runs), wait(5_000)]);
+  return 0;
 }
 
 /** The faults to inject. The first rule that applies decides, so a refusal is not delayed. */

@@ -40,6 +40,7 @@ test("the moved clock ends a pause of RetryAfter, and counts no quick retries fo
   const message = {
     receiptHandle: "",
     changedSeconds: () => 600,
+    visibleAt: () => 0,
     shorten: vi.fn(),
     countReceives: vi.fn(),
   };

@@ -87,11 +87,21 @@ export const ClockBody = z
       .int()
       .min(1)
       .max(400 * 86_400),
+    mode: z
+      .enum(["jump", "pass"])
+      .default("jump")
+      .describe(
+        "`jump`: nothing runs on the way, as in an outage. `pass`: the clock stops at each timer, delayed event and retry, until the functions have finished.",
+      ),
   })
   .openapi("ClockBody");
+export type ClockBody = z.infer<typeof ClockBody>;
 export const ClockMoved = z
   .object({
     clock_ahead_seconds: Whole,
+    seconds_left: Whole.optional().describe(
+      "With `pass`, a request ends after about 20 seconds. If it has not come to the end, send another with these seconds.",
+    ),
     rows_deleted: Whole.describe("Rows whose TTL has passed."),
   })
   .openapi("ClockMoved");
