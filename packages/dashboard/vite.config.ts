@@ -12,5 +12,7 @@ export default defineConfig({
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     reportCompressedSize: true,
+    // Makes the script a little smaller.
+    rolldownOptions: { optimization: { inlineConst: { mode: "all", pass: 3 } } },
   },
 });

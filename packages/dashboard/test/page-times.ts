@@ -2,6 +2,7 @@ import { cpus } from "node:os";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
+import { toTimerItem } from "@todoke/core/inbox/timer";
 import { messageOf } from "@todoke/local/base/usage-error";
 import { startWhole } from "@todoke/testing/app/whole";
 import {
@@ -73,6 +74,12 @@ running.defer(stop);
 
 print(`Writing ${ROWS} events and ${ROWS} dead letters …`);
 const numbers = Array.from({ length: ROWS }, (_, index) => index);
+// These come before the sweeper's first run, which folds them. Later runs do not look so far back.
+const types = numbers.slice(0, TYPES).map((index) => `type.${index}`);
+for (let hoursAgo = 1; hoursAgo <= 24; hoursAgo++) {
+  await putCounters(system.clients.dynamodb, Date.now() - hoursAgo * 3_600_000, types, 100);
+}
+await system.sweeper.run();
 const customerOf = (index: number) => `K-${1_000 + (index % 500)}`;
 const fields = ["currency", "freight", "lines", "customerId", "shipTo"];
 const events = numbers.map((index) =>
@@ -84,10 +91,6 @@ const failures = numbers.map((index) => ({
 }));
 await putRows(system.clients.dynamodb, "ProcessedEvents", events);
 await putFailures(system.clients.dynamodb, failures);
-const types = numbers.slice(0, TYPES).map((index) => `type.${index}`);
-for (let hoursAgo = 1; hoursAgo <= 24; hoursAgo++) {
-  await putCounters(system.clients.dynamodb, Date.now() - hoursAgo * 3_600_000, types, 100);
-}
 const job = await fetch(`${web.url}/api/v1/jobs`, {
   method: "POST",
   headers: { "content-type": "application/json" },
@@ -148,6 +151,8 @@ const pagesWithRetries: readonly Timed[] = [
   ["With retries: search for a part of an id", "/search?text=8053", /in total.*80532/],
 ];
 
+const lastTimer = `invoice/K-${ROWS - 1}`;
+
 /** They count for an hour, although no attempt renews them. */
 async function putRetrying(): Promise<void> {
   // The overview reads no rows while the queue is empty.
@@ -163,6 +168,28 @@ async function putRetrying(): Promise<void> {
     ),
   );
   return putRetries(system.clients.dynamodb, retries);
+}
+
+const pagesWithTimers: readonly Timed[] = [
+  ["With timers: Sweeper", "/sweeper", /invoice\/K-0/],
+  ["With timers: one type", "/sweeper?type=invoice.due", /invoice\/K-0/],
+  ["With timers: a rare type", "/sweeper?type=trial.ended", /invoice\/K-999/],
+  ["With timers: an id's beginning", `/sweeper?id_prefix=${lastTimer}`, /End of list/],
+  ["With timers: the page of an id", `/events/${encodeURIComponent(lastTimer)}`, /Scheduled/],
+  ["With timers: search", `/search?text=K-${ROWS - 1}`, /Scheduled/],
+];
+
+/** One in a thousand has the rare type. */
+async function putTimers(): Promise<void> {
+  const items = numbers.map((index) => {
+    const eventId = `invoice/K-${index}`;
+    const eventType = index % 1_000 === 999 ? "trial.ended" : "invoice.due";
+    const dueAt = new Date(Date.now() + 86_400_000 + index * 60_000).toISOString();
+    const body = JSON.stringify({ type: eventType, data: { customer: `K-${index}` } });
+    const setBy = { event_id: `started/K-${index}`, event_type: "plan.started" };
+    return toTimerItem({ eventId, eventType, dueAt, body, group: eventId }, setBy);
+  });
+  await putRows(system.clients.dynamodb, "ProcessedEvents", items);
 }
 
 const browser = await chromium.launch({ executablePath });
@@ -207,6 +234,8 @@ async function measure([name, path, useful, complete]: Timed): Promise<void> {
 for (const page of pages) await measure(page);
 await putRetrying();
 for (const page of pagesWithRetries) await measure(page);
+await putTimers();
+for (const page of pagesWithTimers) await measure(page);
 print(
   slow.length === 0
     ? "\nEvery median is within one second."

@@ -1,4 +1,6 @@
+import { toTimerItem } from "@todoke/core/inbox/timer";
 import { remindersApp } from "@todoke/testing/app/app";
+import { putRows } from "@todoke/testing/fill";
 import { buildReminders } from "@todoke/testing/reminders";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
@@ -38,10 +40,99 @@ test("an open page Sweeper shows the next timers while there are any", async () 
   await says(timers, /soon Fired .* later Scheduled/);
   await page.getByText("Timer messages").click();
   await says(main(page), NOTE);
-  expect(await timers.getByRole("link").allInnerTexts()).toEqual(["soon"]);
+  expect(await timers.getByRole("link").allInnerTexts()).toEqual(["soon", "later"]);
   await recorded(2);
   await timers.getByRole("link", { name: "soon" }).click();
   await says(page.locator(".chain"), /booking-1 .* soon/);
+});
+
+test("the page Sweeper lists all timers, and filters them by id and by type", async () => {
+  const at = Date.parse("2026-06-20T09:00:00+09:00");
+  const reminders = Array.from({ length: 120 }, (_, index) => ({
+    id: `invoice/C-${index}`,
+    at: at + index * 60_000,
+  }));
+  const sets = [reminders.slice(0, 60), reminders.slice(60)];
+  await send(sets.map((set, index) => JSON.stringify(buildReminders(`set-${index}`, ...set))));
+  await recorded(2);
+  const page = await open("/sweeper");
+  const panel = page.getByRole("region", { name: "Timers" });
+  const listed = () => panel.getByRole("rowheader").allInnerTexts();
+  await says(panel, "120 in total");
+  for (const count of [10, 110]) {
+    await expect.poll(listed).toHaveLength(count);
+    await panel.getByRole("button", { name: "Load more" }).click();
+  }
+  await says(panel, "End of list.");
+  expect(await listed()).toEqual(reminders.map(({ id }) => id));
+
+  await panel.getByLabel("Id begins with").fill(" invoice/C-119");
+  await page.keyboard.press("Enter");
+  await expect.poll(listed).toEqual(["invoice/C-119"]);
+  await panel.getByLabel("Type").fill("other.type");
+  await page.keyboard.press("Enter");
+  await says(panel, "No waiting timer matches");
+  await page.goto("/sweeper?type=reminder.due");
+  await expect.poll(listed).toHaveLength(100);
+});
+
+test("search and the page of an id show a timer whose setting event has expired, until it fires", async () => {
+  const at = Date.parse("2026-07-20T09:00:00+09:00");
+  await send([
+    JSON.stringify(buildReminders("started/C-7", { id: "invoice/C-7", at, note: NOTE })),
+  ]);
+  await recorded(1);
+  await act("POST", "/sandbox/clock", { seconds: 40 * 86_400 });
+  await recorded(0);
+  const page = await open("/search?text=c-7");
+  const timers = page.getByRole("group", { name: "Timers" });
+  await timers.getByRole("link", { name: "invoice/C-7" }).click();
+  await says(main(page), "A timer will send it.");
+  await says(timers, /invoice\/C-7 Scheduled Jul 20.* reminder.due started\/C-7/);
+  await page.getByText("Timer messages").click();
+  await says(main(page), NOTE);
+  await page.evaluate(axe.source);
+  expect(await page.evaluate('axe.run("main").then((all) => all.violations)')).toEqual([]);
+  await act("POST", "/sandbox/clock", { seconds: 30 * 86_400 });
+  await updatesTo(main(page), "Sent by consumer");
+});
+
+test("the sandbox passes through 19 days, and the runs say which have sent timers", async () => {
+  const everyMilliseconds = 3 * 86_400_000;
+  const first = { id: "dunning", at: Date.parse("2001-01-01"), repeats: 2, everyMilliseconds };
+  await send([JSON.stringify(buildReminders("set", first))]);
+  await recorded(1);
+  const page = await open("/sweeper");
+  await says(main(page), /dunning\/2 Scheduled Jan 1, 2001 set for a past time/);
+  await page.goto("/sandbox");
+  await page.getByLabel("Days").fill("19");
+  await page.getByRole("button", { name: "+ 19 days" }).click();
+  await says(page.locator("body"), "The clock was advanced");
+  await updatesTo(main(page), "19d ahead of this machine");
+  await recorded(4);
+  await page.goto("/sweeper");
+  await says(main(page), /(Sent 1 timer\..*){3}/);
+});
+
+test("the overview and the page Sweeper show the timers that a deploy has broken", async () => {
+  const timer = { eventId: "old", eventType: "trial.ended", group: "" };
+  const due = {
+    ...timer,
+    dueAt: "2026-06-20T00:00:00.000Z",
+    body: '{"type":"trial.ended","data":{}}',
+  };
+  const item = toTimerItem(due, { event_id: "set", event_type: "trial.started" });
+  await putRows(system.clients.dynamodb, "ProcessedEvents", [item]);
+  await act("POST", "/sandbox/clock", { seconds: 60 });
+  await system.sweeper.idle();
+  const page = await open("/");
+  const card =
+    /Waiting timers of trial.ended will become dead letters.*is not registered.*1 timer\. The first is due: Jun 20/;
+  await says(main(page), card);
+  await page.locator(".problems").getByRole("link").click();
+  await says(page.getByRole("group", { name: "Timers" }), "old Scheduled");
+  await says(main(page), card);
+  expect(await page.getByLabel("Type").inputValue()).toBe("trial.ended");
 });
 
 test("late timers are a problem on the overview, and are marked on the page Sweeper", async () => {

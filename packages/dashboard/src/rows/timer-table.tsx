@@ -22,9 +22,8 @@ export function TimerTable(props: { timers: readonly Timer[]; withSetter?: boole
         {(timer) => (
           <tr>
             <th scope="row">
-              {/* The due event has no page until the timer has fired. */}
               <Show
-                when={timer().state === "fired"}
+                when={timer().state !== "erased"}
                 fallback={<Id whole text={timer().event_id} />}
               >
                 <EventLink whole id={timer().event_id} />
@@ -36,7 +35,9 @@ export function TimerTable(props: { timers: readonly Timer[]; withSetter?: boole
             <td>
               <Moment at={timer().due_at} />{" "}
               <span class="quiet small">
-                <Moment at={timer().due_at} as="nearly" />
+                <Show when={!timer().set_at} fallback={words().setLate}>
+                  <Moment at={timer().due_at} as="nearly" />
+                </Show>
               </span>
             </td>
             <td>{timer().event_type}</td>

@@ -7,8 +7,11 @@ import { TimerTable } from "../../rows/timer-table.tsx";
 import { TimersWaiting } from "../../rows/timers-waiting.tsx";
 import { t } from "../../text/text.ts";
 
-/** The timers that an event has set. Operators also get the messages of those that wait. */
-export function EventTimers(props: { timers: readonly Timer[] }): JSX.Element {
+/** The timers that an event has set, or that will send it. Operators also get the messages of those that wait. */
+export function EventTimers(props: {
+  timers: readonly Timer[];
+  withSetter?: boolean;
+}): JSX.Element {
   const withBody = () => props.timers.filter(({ body }) => body !== undefined);
   return (
     <>
@@ -16,7 +19,7 @@ export function EventTimers(props: { timers: readonly Timer[] }): JSX.Element {
         <TimersWaiting />
       </Show>
       <Panel flush title={t().timers.title}>
-        <TimerTable timers={props.timers} />
+        <TimerTable {...props} />
       </Panel>
       <Show when={withBody().length > 0}>
         <details class="panel raw">

@@ -21,7 +21,7 @@ import { CodeBlock, Id } from "../../components/values.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { BackLink } from "../../layout/back-link.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
-import { EventChain, OpenLinkedDeadLetter } from "../../rows/chain.tsx";
+import { EventChain } from "../../rows/chain.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
 import { RetryingTable } from "../../rows/retrying-table.tsx";
 import { describePause } from "../../rows/sweeper-pause.ts";
@@ -34,6 +34,7 @@ import { RunAgainDialog } from "../activity/run-again.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
 import { describeDelivery } from "./delivery.ts";
 import { EventTimers } from "./event-timers.tsx";
+import { MissingEvent } from "./missing-event.tsx";
 import { createDeliveries, Timeline } from "./timeline.tsx";
 import { findUnrecordedState } from "./unrecorded.ts";
 
@@ -158,7 +159,7 @@ function OneEvent(props: { id: string }): JSX.Element {
         <Show when={retrying.data || retrying.error} fallback={<Skeleton />}>
           <Show
             when={retries().some(({ reader }) => reader === "consumer")}
-            fallback={<Missing id={props.id} />}
+            fallback={<MissingEvent id={props.id} />}
           >
             <Empty kind="nothing" title={t().retrying.notRecorded}>
               <p>{t().retrying.notRecordedBody}</p>
@@ -196,26 +197,6 @@ function OneEvent(props: { id: string }): JSX.Element {
         </ActionDialog>
       </Show>
     </>
-  );
-}
-
-function Missing(props: { id: string }): JSX.Element {
-  return (
-    <Empty
-      kind="noMatch"
-      title={t().event.missing}
-      action={
-        <a class="button button-main" href={`/search?${new URLSearchParams({ text: props.id })}`}>
-          {t().event.searchIt}
-        </a>
-      }
-    >
-      <OpenLinkedDeadLetter />
-      <p>{t().event.missingBody}</p>
-      <Show when={!hasRole("operator")}>
-        <p>{t().search.askOperator}</p>
-      </Show>
-    </Empty>
   );
 }
 

@@ -12,7 +12,7 @@ export interface SearchProgress {
   readonly eventSteps: readonly EventHits[];
   readonly retrying: RetryingPage | undefined;
   /** The parts that have failed, or wait for "Continue searching". */
-  readonly stopped: readonly ("events" | "deadLetters" | "retrying")[];
+  readonly stopped: readonly ("events" | "deadLetters" | "retrying" | "timers")[];
 }
 
 /** One line for each kind of event that was read, but whose content could not be compared. */

@@ -15,6 +15,8 @@ import { PageHead } from "../../layout/page-head.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
 import { EventRow, EventTable, eventCsvColumns, withExpiresAt } from "../../rows/event-row.tsx";
 import { RetryingTable } from "../../rows/retrying-table.tsx";
+import { toTimerKey } from "../../rows/timer-list.ts";
+import { TimerTable } from "../../rows/timer-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { hasRole } from "../../state/session.ts";
 import { countText, fullMoment, number, t } from "../../text/text.ts";
@@ -26,11 +28,11 @@ import {
 } from "./search-gaps.tsx";
 
 /**
- * Searches events, dead letters and retrying events for a text. The exact id of an event opens that
+ * Searches events, timers, dead letters and retrying events for a text. The exact id of an event opens that
  * event, unless the URL has the parameter `all`.
  *
- * First, one request looks the text up as an id or a key (`LookUp`). Then three searches go through
- * the events, the dead letters and the retrying events, in parallel (`Results`).
+ * First, one request looks the text up as an id or a key (`LookUp`). Then four searches go through
+ * the events, the timers, the dead letters and the retrying events, in parallel (`Results`).
  */
 export function SearchPage(): JSX.Element {
   const route = useLocation();
@@ -105,6 +107,9 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       api.search["dead-letters"].$get({ query: { text, cursor } }, withAbortSignal(signal)),
     ),
   );
+  const timerSearch = createSteps((cursor, signal) =>
+    sendRequest(api.search.timers.$get({ query: { text, cursor } }, withAbortSignal(signal))),
+  );
   const retryingSearch = createSteps(async (_, signal) => {
     const query = { text, limit: String(ROWS_AT_ONCE) };
     // One page is enough. The Retrying page has the others.
@@ -144,9 +149,15 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       ({ id }) => id,
     ),
   );
+  const timers = createMemo(() =>
+    uniqueBy(
+      [...props.found.timers, ...timerSearch.answers().flatMap(({ items }) => items)],
+      toTimerKey,
+    ).toSorted((a, b) => a.due_at.localeCompare(b.due_at)),
+  );
   const retryingTotal = () => Math.max(retrying().length, retryingSearch.answers()[0]?.total ?? 0);
 
-  const searches = [eventSearch, deadLetterSearch, retryingSearch];
+  const searches = [eventSearch, deadLetterSearch, retryingSearch, timerSearch];
   const isDone = () => searches.every(({ state }) => state() === "done");
   const isPaused = () => searches.some(({ state }) => state() === "paused");
   const resume = () => {
@@ -162,15 +173,25 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       : undefined;
   };
   const isEmpty = () =>
-    [events(), retrying(), deadLetters(), props.found.expired, props.found.superseded].every(
-      ({ length }) => length === 0,
-    );
-  const parts = { events: eventSearch, deadLetters: deadLetterSearch, retrying: retryingSearch };
+    [
+      events(),
+      timers(),
+      retrying(),
+      deadLetters(),
+      props.found.expired,
+      props.found.superseded,
+    ].every(({ length }) => length === 0);
+  const parts = {
+    events: eventSearch,
+    deadLetters: deadLetterSearch,
+    retrying: retryingSearch,
+    timers: timerSearch,
+  };
   const progress = (): SearchProgress => ({
     found: props.found,
     eventSteps: eventSearch.answers(),
     retrying: retryingSearch.answers()[0],
-    stopped: (["events", "deadLetters", "retrying"] as const).filter(
+    stopped: (["events", "deadLetters", "retrying", "timers"] as const).filter(
       (part) => parts[part].state() === "paused",
     ),
   });
@@ -204,7 +225,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       </p>
       <Show when={isPaused()}>
         <Show
-          when={eventSearch.error() ?? deadLetterSearch.error() ?? retryingSearch.error()}
+          when={searches.map(({ error }) => error()).find(Boolean)}
           fallback={
             <p>
               <Button onPress={resume}>{words().more}</Button>
@@ -250,6 +271,9 @@ function Results(props: { text: string; found: Found }): JSX.Element {
           <RetryingTable events={retrying()} />
         </Panel>
       </Show>
+      <Hits title={t().timers.title} items={timers()} complete={timerSearch.state() === "done"}>
+        {(shown) => <TimerTable withSetter timers={shown()} />}
+      </Hits>
       <Hits
         title={t().frame.places.events}
         items={events()}
@@ -310,7 +334,7 @@ function Hits<Item>(props: {
   title: string;
   items: readonly Item[];
   complete: boolean;
-  exportButton: () => JSX.Element;
+  exportButton?: () => JSX.Element;
   children: (shown: () => Item[]) => JSX.Element;
 }): JSX.Element {
   const [limit, setLimit] = createSignal(ROWS_AT_ONCE);
@@ -321,7 +345,7 @@ function Hits<Item>(props: {
         flush
         title={props.title}
         note={t().common.total(total())}
-        actions={props.complete && props.exportButton()}
+        actions={props.complete && props.exportButton?.()}
       >
         {props.children(() => props.items.slice(0, limit()))}
         <Show when={props.items.length > limit()}>

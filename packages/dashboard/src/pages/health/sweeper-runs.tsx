@@ -43,13 +43,14 @@ function pickCounts(run: SweepRun): Partial<Pick<SweepRun, (typeof counts)[numbe
   };
 }
 
-const isIdle = ({ status, scanned, trigger }: SweepRun): boolean =>
-  status === "done" && scanned === 0 && trigger === "schedule";
+const isIdle = ({ status, scanned, timers_sent, trigger }: SweepRun): boolean =>
+  status === "done" && scanned === 0 && !timers_sent && trigger === "schedule";
 
-/** A run keeps its own row if it was manual, has sent or stopped an event, or still can. */
+/** A run keeps its own row if it was manual, has sent a timer, has sent or stopped an event, or still can. */
 const canMerge = (run: SweepRun): boolean =>
   run.trigger === "schedule" &&
   run.sent === 0 &&
+  !run.timers_sent &&
   run.parked === 0 &&
   toShownStatus(run) !== "running";
 
@@ -124,14 +125,15 @@ export function SweeperRuns(): JSX.Element {
           </a>
           <ExportButton
             name="sweeper-runs"
-            columns={[...columns, "trigger", "error"]}
+            columns={[...columns, "trigger", "error", "timers_sent"]}
             load={async (cursor, signal) => {
               const page = await sendRequest(
                 api.sweeper.runs.$get({ query: { cursor, limit: "200" } }, withAbortSignal(signal)),
               );
               const items = page.items.map((run) => {
-                const { started_at, status, duration_ms, trigger, error } = run;
-                return { started_at, status, duration_ms, trigger, error, ...pickCounts(run) };
+                const { started_at, status, duration_ms, trigger, error, timers_sent } = run;
+                const fields = { started_at, status, duration_ms, trigger, error, timers_sent };
+                return { ...fields, ...pickCounts(run) };
               });
               return { ...page, items };
             }}
@@ -244,6 +246,15 @@ function RunRow(props: {
                   </a>
                 </Show>
               </p>
+            </td>
+          </tr>
+        )}
+      </Show>
+      <Show when={props.run.timers_sent}>
+        {(count) => (
+          <tr class="continued">
+            <td colspan={counts.length + 3}>
+              <p class="small">{t().sweeper.runs.timersSent(number(count()))}</p>
             </td>
           </tr>
         )}

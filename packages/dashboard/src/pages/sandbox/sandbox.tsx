@@ -1,6 +1,6 @@
 import type { JSX } from "@solidjs/web";
-import type { Sandbox, SandboxChange } from "@todoke/operations/contract";
-import { createMemo, createSignal, For, Show } from "solid-js";
+import type { ClockBody, Sandbox, SandboxChange } from "@todoke/operations/contract";
+import { createMemo, createSignal, Show } from "solid-js";
 import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled, POLL_SECONDS } from "../../api/live.ts";
 import { ActionFailure } from "../../components/action-failure.tsx";
@@ -16,6 +16,7 @@ import {
   type ActionSender,
   createActionSender,
   type IdempotencyHeader,
+  NotDone,
 } from "../../state/action.ts";
 import { followOverview, me, readCurrentOverview } from "../../state/session.ts";
 import { duration, milliseconds, number, percent, t } from "../../text/text.ts";
@@ -320,34 +321,63 @@ function FaultsPanel(props: PanelProps): JSX.Element {
   );
 }
 
-const advances = { minutes: 120, day: 86_400, month: 31 * 86_400 } as const;
+const MAX_DAYS = 400;
+
+/** Passing through many timers takes several requests. @returns the text of the toast */
+async function moveClock({ seconds, mode }: ClockBody, { header }: IdempotencyHeader) {
+  let [secondsLeft, rowsDeleted] = [seconds, 0];
+  for (let step = 0; secondsLeft > 0; step++) {
+    const moved = await sendRequest(
+      api.sandbox.clock.$post({
+        json: { seconds: secondsLeft, mode },
+        header: { "idempotency-key": `${header["idempotency-key"]}-${step}` },
+      }),
+    );
+    if (moved.seconds_left === secondsLeft) throw new NotDone(t().sandbox.recovery.obstacles.busy);
+    secondsLeft = moved.seconds_left ?? 0;
+    rowsDeleted += moved.rows_deleted;
+  }
+  return t().sandbox.clock.done(number(rowsDeleted));
+}
 
 function ClockPanel(props: PanelProps): JSX.Element {
   const words = () => t().sandbox.clock;
   const ahead = () => props.sandbox.clock_ahead_seconds;
   const { sender, run, refusal } = createPanelActions(() => words().title);
-  const advance = (seconds: number) =>
-    run(async (idempotency) => {
-      const { rows_deleted } = await sendRequest(
-        api.sandbox.clock.$post({ json: { seconds }, ...idempotency }),
-      );
-      return words().done(number(rows_deleted));
-    });
+  const [isJump, setJump] = createSignal(false);
+  const [text, setText] = createSignal("1");
+  const days = () => Number(text());
+  const isWrong = () => !Number.isInteger(days()) || days() < 1 || days() > MAX_DAYS;
+  const wrong = () => (isWrong() ? words().wrong : undefined);
+  function advance(seconds: number): void {
+    const mode = isJump() ? "jump" : "pass";
+    run((idempotency) => moveClock({ seconds, mode }, idempotency));
+  }
   return (
     <Panel title={words().title} note={ahead() > 0 ? words().ahead(duration(ahead())) : undefined}>
+      <TextField
+        label={words().days}
+        type="number"
+        most={MAX_DAYS}
+        wrong={wrong()}
+        value={text()}
+        onInput={setText}
+      />
       <div class="line">
-        <For each={["minutes", "day", "month"] as const}>
-          {(step) => (
-            <Button
-              busy={sender.isBusy()}
-              refusal={refusal()}
-              onPress={() => advance(advances[step])}
-            >
-              {words().steps[step]}
-            </Button>
-          )}
-        </For>
+        <Button busy={sender.isBusy()} refusal={refusal()} onPress={() => advance(120)}>
+          {words().addMinutes}
+        </Button>
+        <Button
+          busy={sender.isBusy()}
+          refusal={refusal() ?? wrong()}
+          onPress={() => advance(days() * 86_400)}
+        >
+          {words().addDays(number(days() || 0))}
+        </Button>
       </div>
+      <Checkbox hint={words().jumpHint} checked={isJump()} onChange={setJump}>
+        {words().jump}
+      </Checkbox>
       <ActionFailure of={sender} />
       <p class="field-hint">{words().hint}</p>
     </Panel>

@@ -93,7 +93,8 @@ export const words = {
       `Searched ${of(events, "event")} (ids, DynamoDB keys, notifications) and ${of(deadLetters, "dead letter")}.`,
     doneWithIds: (events: string, deadLetters: string) =>
       `Searched the ids of ${of(events, "event")} and ${of(deadLetters, "dead letter")}.`,
-    wholeId: "Expired or superseded events and closed dead letters need their whole id.",
+    wholeId:
+      "Waiting timers were searched by id. Expired or superseded events and closed dead letters need their whole id.",
     more: "Continue searching",
     notSearched: "Not searched",
     gaps: {
@@ -114,6 +115,7 @@ export const words = {
         events: "The remaining events.",
         deadLetters: "The remaining dead letters.",
         retrying: "Retrying events.",
+        timers: "The remaining timers.",
       },
     },
     followUps:

@@ -85,8 +85,13 @@ export const words = {
     clock: {
       title: "Clock",
       ahead: (by: string) => `${by} ahead of this machine`,
-      steps: { minutes: "+ 2 minutes", day: "+ 1 day", month: "+ 31 days" },
-      hint: "Timers that become due are sent, unless they wait for earlier events. Inbox rows of sent events expire after 30 days by default. Their receipts stay.",
+      addMinutes: "+ 2 minutes",
+      addDays: (days: string) => `+ ${of(days, "day")}`,
+      days: "Days",
+      wrong: "A whole number from 1 to 400",
+      jump: "Jump, as in an outage",
+      jumpHint: "Nothing runs on the way. The timers that were due are sent together at the end.",
+      hint: "The clock stops at each timer on the way, until its work is done. Inbox rows of sent events expire after 30 days by default. Their receipts stay.",
       done: (rows: string) => `The clock was advanced; ${of(rows, "expired row")} deleted.`,
     },
     reset: {

@@ -93,7 +93,7 @@ export const words: typeof english = {
     doneWithIds: (events, deadLetters) =>
       `イベント ${events} 件とデッドレター ${deadLetters} 件の ID を検索しました。`,
     wholeId:
-      "期限切れやスキップ済みのイベントと、解決・破棄済みのデッドレターは、ID の完全一致でのみ見つかります。",
+      "待機中のタイマーは ID を検索しました。期限切れやスキップ済みのイベントと、解決・破棄済みのデッドレターは、ID の完全一致でのみ見つかります。",
     more: "続きを検索",
     notSearched: "検索できなかったもの",
     gaps: {
@@ -113,6 +113,7 @@ export const words: typeof english = {
         events: "残りのイベント",
         deadLetters: "残りのデッドレター",
         retrying: "再試行中のイベント",
+        timers: "残りのタイマー",
       },
     },
     followUps: "イベントを開くと、検索で見つからないものも含めて、後続のイベントを確認できます。",
