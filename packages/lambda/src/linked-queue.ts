@@ -38,7 +38,7 @@ const IN_DEFINITION =
   "A definition cannot send to its own component: use notify, and send from a subscriber.";
 
 const IN_TEST =
-  "A test has no links. To test a route, run npx todoke start, and run the test with npx todoke exec -- COMMAND";
+  "A test has no links. To test a route, call it inside tryApp. Or run npx todoke start, and run the test with npx todoke exec -- COMMAND";
 
 /**
  * Finds the event queue of a linked component.

@@ -87,9 +87,12 @@ export function assertSetupOptions(call: string, options: unknown, known: object
   if (fault !== undefined) throw new TypeError(fault);
 }
 
-/** @throws TypeError if an option is unknown, or `events` is not a list of definitions */
-export function checkConsumerOptions(call: string, options: unknown): void {
-  assertSetupOptions(call, options, CONSUMER);
+/**
+ * @param more the names of the options that this call has besides
+ * @throws TypeError if an option is unknown, or `events` is not a list of definitions
+ */
+export function checkConsumerOptions(call: string, options: unknown, more = {}): void {
+  assertSetupOptions(call, options, { ...CONSUMER, ...more });
   const { events } = asObject(options);
   if (!Array.isArray(events))
     throw new TypeError(`${call}() needs the option events, a list of definitions`);

@@ -4,6 +4,7 @@ import { sleep, type TimeLeft } from "@todoke/core/base/time";
 import { sendInTransaction } from "@todoke/core/sending/in-transaction";
 import { type OutgoingEvent, toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
 import { type Send, sendEvents } from "@todoke/core/sending/send";
+import { trialQueue } from "@todoke/core/sending/trial-queue";
 import { createSenderTransaction } from "@todoke/postgres/sender";
 import { Resource } from "sst";
 import { findComponentOfQueue, requireLinkedQueueUrl } from "./linked-queue.ts";
@@ -62,6 +63,8 @@ export async function sendToComponent(
   to: string | undefined,
   defaultQueueUrl?: string,
 ): Promise<void> {
+  const trial = trialQueue.getStore();
+  if (trial) return sendEvents(events, timeLeft, trial);
   const queueUrl = (to === undefined && defaultQueueUrl) || requireLinkedQueueUrl(Resource, to);
   // Loaded here: a subscriber that sends nothing never needs the SQS client.
   const sqs = (await import("./sqs.ts")).sqsFor(queueUrl);

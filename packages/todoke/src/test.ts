@@ -10,6 +10,7 @@ import { setTimeZone } from "./try/time-zone.ts";
 
 export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";
 export type { AppClient } from "./try/app-clients.ts";
+export type { AppEvent } from "./try/app-consumer.ts";
 export {
   type SignedRequestOptions,
   signedRequest,
@@ -19,13 +20,16 @@ export type { TableInput } from "./try/test-tables.ts";
 export type { TriedTimer } from "./try/test-timers.ts";
 export {
   type AcceptedEvent,
-  type ConsumerTrial,
   EventRefused,
-  type EventTrial,
-  type TestMessage,
   type TriedEvent,
   type TriedNotification,
   type TriedRefusal,
+} from "./try/tried-event.ts";
+export { type AppOptions, type RunningApp, tryApp } from "./try/try-app.ts";
+export {
+  type ConsumerTrial,
+  type EventTrial,
+  type TestMessage,
   type TryEventOptions,
   type TryOptions,
   tryConsumer,

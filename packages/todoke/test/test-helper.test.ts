@@ -90,13 +90,14 @@ test("the docs' definitions compile, and their tests pass silently without links
       block("testing.md", "// src/events.test.ts") + readContinuations("recipes/test-messages.md"),
     "src/statistics.ts": block("subscribers.md", "// src/statistics.ts"),
     "src/statistics.test.ts": block("testing.md", "// src/statistics.test.ts"),
+    "src/app.test.ts": block("testing.md", "// src/app.test.ts"),
     "src/sst-env.d.ts":
       'import "sst"; declare module "sst" { interface Resource { Billing: { name: string } } }',
     "tsconfig.json": JSON.stringify({ extends: join(root, "tsconfig.json"), include: ["src"] }),
   });
   const { stdout, stderr } = node("node_modules/vitest/vitest.mjs", "run", "--no-cache");
   expect(stderr).toBe("");
-  expect(stdout).toContain("8 passed (8)");
+  expect(stdout).toContain("9 passed (9)");
   expect(await shell(folder, TSC)).toBe("");
 });
 

@@ -1,4 +1,4 @@
-// Runs the timers of docs/timers.md and docs/postgres.md from the installed package, and the switch from the recipe of 0.8.
+// Runs the timers of docs/timers.md, docs/postgres.md and docs/recipes/billing.md from the installed package, and the switch from the recipe of 0.8.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -79,6 +79,9 @@ beforeAll(async () => {
   await postgres.query(block("postgres.md", "create table plans"));
   for (const name of ["holds", "holds.test", "bookings"]) {
     writeInto(app, `src/${name}.ts`, block("timers.md", `// src/${name}.ts`));
+  }
+  for (const name of ["billing", "provider", "collector", "billing.test"]) {
+    writeInto(app, `src/${name}.ts`, block("recipes/billing.md", `// src/${name}.ts`));
   }
   for (const name of ["renewals", "planner"]) {
     writeInto(app, `src/${name}.ts`, block("postgres.md", `// src/${name}.ts`));
@@ -228,11 +231,11 @@ test("after the switch from the copied recipe, its cron still sends the old time
   expect([await rowsOf("Timers"), await rowsOf("Shop")]).toEqual([[], []]);
 });
 
-test("the code gives no warning and no dead letter, and the page's test passes", async () => {
+test("the code gives no warning and no dead letter, and the pages' tests pass", async () => {
   const lines = readLines("functions.log");
   expect(lines.filter((line) => line.warning_code || line.outcome === "dead-lettered")).toEqual([]);
   const vitest = `"${process.execPath}" node_modules/vitest/vitest.mjs run --dir src`;
-  expect(await shell(app, `${vitest} --testTimeout=60000`)).toMatch(/1 passed/);
+  expect(await shell(app, `${vitest} --testTimeout=60000`)).toMatch(/Tests +4 passed/);
 });
 
 test("the compiler checks a timer's payload, and knows the result of a transaction beside it", async () => {

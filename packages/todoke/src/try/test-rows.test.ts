@@ -5,7 +5,8 @@ import { Entity } from "electrodb";
 import { expect, test } from "vitest";
 import * as z from "zod";
 import { defineEvent, type WriteInput } from "../index.ts";
-import { EventRefused, type TryOptions, tryConsumer, tryEvent } from "./try-event.ts";
+import { EventRefused } from "./tried-event.ts";
+import { type TryOptions, tryConsumer, tryEvent } from "./try-event.ts";
 import { trySubscriber } from "./try-subscriber.ts";
 
 const client = new DynamoDBClient({ endpoint: "http://127.0.0.1:1" });

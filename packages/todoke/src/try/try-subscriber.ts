@@ -2,12 +2,9 @@ import { randomUUID } from "node:crypto";
 import type { InCall, OrInCall } from "@todoke/core/base/in-call";
 import { isJsonObject, parseStructure, stringifyJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
-import { sleep } from "@todoke/core/base/time";
 import type { KnownNames } from "@todoke/core/base/unknown-names";
 import type { EventType } from "@todoke/core/definition/event";
 import type { Tables } from "@todoke/core/dynamodb/tables";
-import { createRecorder } from "@todoke/core/recording/record";
-import { withSql } from "@todoke/core/recording/sql";
 import { getCurrentHandlerRun } from "@todoke/core/sending/follow-up";
 import { parseOutgoingPayload } from "@todoke/core/sending/outgoing-event";
 import { SendFailed } from "@todoke/core/sending/send";
@@ -18,15 +15,12 @@ import {
   type ReceivedNotification,
   type Subscriber,
 } from "@todoke/core/subscriber/subscriber";
-import {
-  type createSubscriber,
-  optionsOfHandlers,
-  type SubscriberOptions,
-} from "@todoke/lambda/create-subscriber";
-import { assertSetupOptions, checkSubscriberOptions } from "@todoke/lambda/options";
+import type { createSubscriber, SubscriberOptions } from "@todoke/lambda/create-subscriber";
+import { assertSetupOptions } from "@todoke/lambda/options";
 import type { AppClient } from "./app-clients.ts";
 import type { Row, RowInput } from "./test-rows.ts";
-import { INBOX, type TestInput, type TestTables, withTestTables } from "./test-tables.ts";
+import { openSubscriberInbox, readSubscriber } from "./test-subscriber.ts";
+import { INBOX, type TestInput, withTestTables } from "./test-tables.ts";
 import { collectWarnings } from "./test-warnings.ts";
 
 export interface TestNotification {
@@ -112,13 +106,8 @@ export async function trySubscriber<
   const { deliveries = 1, sendFailures = 0 } = options;
   checkCount("deliveries", deliveries, 1);
   checkCount("sendFailures", sendFailures, 0);
-  const subscriberOptions =
-    typeof subscriber === "function" ? optionsOfHandlers.get(subscriber) : subscriber;
-  if (subscriberOptions === undefined) {
-    throw new TypeError("Pass the result of createSubscriber without a wrapper, or its options.");
-  }
+  const subscriberOptions = readSubscriber("trySubscriber", subscriber);
   assertSetupOptions("trySubscriber", options, OPTIONS);
-  checkSubscriberOptions("trySubscriber", subscriberOptions);
   const { warn, warnings } = collectWarnings();
   const handler = findHandler(subscriberOptions.on, notification.eventType);
   if (handler === undefined) {
@@ -127,7 +116,7 @@ export async function trySubscriber<
   const errors: string[] = [];
   const sent: SentEvent[] = [];
   return withTestTables(options, async (tables) => {
-    const inbox = await createInbox(tables);
+    const inbox = await openSubscriberInbox(tables, INBOX, Date.now);
     let outcome: SubscriberTrial["outcome"] = "failed";
     let givenUp = false;
     let attempt = 1;
@@ -187,21 +176,6 @@ export async function trySubscriber<
 function checkCount(name: string, count: number, min: number): void {
   if (Number.isInteger(count) && count >= min) return;
   throw new RangeError(`${name} is ${count}. Pass an integer of ${min} or more.`);
-}
-
-async function createInbox({ dynamodb, tableKeys, prepareRecorder }: TestTables) {
-  const inbox = {
-    dynamodb,
-    tableName: INBOX,
-    tableKeys,
-    clock: Date.now,
-    sleep,
-    random: Math.random,
-  };
-  // For rows in Postgres. Receipts there outlive this call, so a new component name keeps calls
-  // independent.
-  const sql = { ...inbox, component: `trySubscriber/${randomUUID()}`, claimed: true };
-  return { ...inbox, recorder: await prepareRecorder(withSql(createRecorder(inbox), sql)) };
 }
 
 /** Each delivery gets its own copy, because a handler can change the body. */

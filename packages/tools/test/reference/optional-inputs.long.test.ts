@@ -95,6 +95,7 @@ test("each optional input accepts undefined, unless that could remove a guarante
     "createSubscriber: name",
     "createSubscriber: tx",
     "send: tx",
+    "tryApp: tx",
     "trySubscriber: inbox",
     "trySubscriber: name",
     "trySubscriber: tx",

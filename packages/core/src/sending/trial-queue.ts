@@ -1,0 +1,5 @@
+import { trackTrials } from "../hooks/current-trial.ts";
+import type { QueueSender } from "./send.ts";
+
+/** Inside `tryApp`, `send` and `webhook` use the test's queue in place of a linked component. */
+export const trialQueue = trackTrials<QueueSender | undefined>();

@@ -1,0 +1,91 @@
+// A subscriber of `tryApp`: it handles each notification of the topic, with its own inbox.
+import { randomUUID } from "node:crypto";
+import { isoTime } from "@todoke/core/base/time";
+import type { Warnings } from "@todoke/core/diagnostics/warnings";
+import { type QueueSender, sendEvents } from "@todoke/core/sending/send";
+import { trialQueue } from "@todoke/core/sending/trial-queue";
+import { toDeliverySettings } from "@todoke/core/subscriber/delivery";
+import { findHandler } from "@todoke/core/subscriber/dispatch";
+import {
+  type Carrier,
+  handleNotification,
+  readWithDepth,
+  type Subscriber,
+} from "@todoke/core/subscriber/subscriber";
+import type { Agenda } from "./agenda.ts";
+import { type Delivery, findDelayFault, planDelay, planWait } from "./app-retries.ts";
+import { startInvocation } from "./test-consumer.ts";
+import { openSubscriberInbox, type TestSubscriber } from "./test-subscriber.ts";
+import { INBOX, type TestTables } from "./test-tables.ts";
+import type { TriedNotification } from "./tried-event.ts";
+
+const { maxAttempts, visibilitySeconds } = toDeliverySettings({});
+
+interface Settings {
+  readonly agenda: Agenda;
+  readonly queue: QueueSender;
+  readonly warn: Warnings;
+}
+
+/**
+ * @param index its place in the option `subscribers`
+ * @returns a function that puts a notification into the subscriber's queue
+ */
+export async function openAppSubscriber(
+  { on, name: ownName }: TestSubscriber,
+  index: number,
+  tables: TestTables,
+  { agenda, queue, warn }: Settings,
+): Promise<(published: TriedNotification) => void> {
+  // The name is part of `idempotencyKey`, so two subscribers must not share the default.
+  const name = ownName ?? `subscribers[${index}]`;
+  const subscriber: Subscriber = {
+    ...(await openSubscriberInbox(tables, `${INBOX}${index}`, agenda.now)),
+    name,
+    warn,
+    sendEvents: (events, timeLeft) => sendEvents(events, timeLeft, queue),
+  };
+
+  async function deliver(published: TriedNotification, delivery: Delivery): Promise<boolean> {
+    const read = readWithDepth(published.body, published.attributes, published.subject);
+    const handler = read && findHandler(on, read.notification.eventType);
+    if (!handler) return false;
+    const { notification, depth } = read;
+    const now = agenda.now();
+    const check = async (notBefore: string) =>
+      findDelayFault(delivery, notBefore, now, maxAttempts);
+    const carrier: Carrier = {
+      ...delivery,
+      depth,
+      delaying: { mode: "waits", check },
+      moveToUndelivered: async () => undefined,
+    };
+    const outcome = await trialQueue.run(queue, () =>
+      handleNotification(notification, handler, startInvocation(), subscriber, carrier),
+    );
+    if (outcome.kind === "done" && outcome.warning) warn(outcome.warning);
+    if (outcome.kind === "done" || outcome.kind === "skipped") return true;
+
+    const { eventId, eventType } = notification;
+    const toError = (verb: string) =>
+      new Error(
+        `The subscriber ${name} ${verb} ${eventId} (${eventType}) at ${isoTime(now)}: ${outcome.error}`,
+        outcome.thrown && { cause: outcome.thrown.error },
+      );
+    if (outcome.kind === "given-up") throw toError("gives up on");
+    const isWait = outcome.why === "not_yet";
+    const delayedAt = outcome.not_before && planDelay(delivery, outcome.not_before, now);
+    const at = isWait ? planWait(delivery, maxAttempts * visibilitySeconds, now) : delayedAt;
+    if (!at) throw toError(isWait ? "has waited too long with" : "fails on");
+    const waitingSince = isWait ? (delivery.waitingSince ?? now) : undefined;
+    const again = { ...delivery, attempt: delivery.attempt + 1, waitingSince };
+    const waitError = isWait ? toError("still waits with") : undefined;
+    agenda.add({ at, waitError, run: () => deliver(published, again) });
+    return false;
+  }
+
+  return (published) => {
+    const delivery = { messageId: randomUUID(), sentAt: agenda.now(), attempt: 1 };
+    agenda.add({ at: delivery.sentAt, run: () => deliver(published, delivery) });
+  };
+}
