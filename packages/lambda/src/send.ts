@@ -63,7 +63,7 @@ export async function sendToComponent(
   to: string | undefined,
   defaultQueueUrl?: string,
 ): Promise<void> {
-  const trial = trialQueue.getStore();
+  const trial = trialQueue.getStore()?.(to);
   if (trial) return sendEvents(events, timeLeft, trial);
   const queueUrl = (to === undefined && defaultQueueUrl) || requireLinkedQueueUrl(Resource, to);
   // Loaded here: a subscriber that sends nothing never needs the SQS client.

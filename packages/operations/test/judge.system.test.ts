@@ -376,6 +376,17 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
     "Timers are waiting",
   ],
   [
+    "timers_broken",
+    (now) => {
+      const times = { first_due_at: isoTime(now + 86_400_000), found_at: began };
+      const broken = [{ event_type: "invoice.due", reason: "schema_failed", count: 6, ...times }];
+      const timer_check = { deployed_at: began, broken };
+      return { sweeper: { ...buildFacts(now).sweeper, flag: { timer_check } } };
+    },
+    "Waiting timers of invoice.due will become dead letters",
+    "timers#broken schema_failed invoice.due",
+  ],
+  [
     "task_failing",
     (now) => {
       const jobs = { since: began, failed_at: isoTime(now), error: "AccessDeniedException: No" };
@@ -538,7 +549,7 @@ test("what needs action and has no alarm of its own fires ActionNeeded", () => {
     new Set([
       ...["all_ignored", "type_ignored", "all_rolled_back", "no_database", "commit_unknown"],
       ...["type_missed", "subscriber_missing", "not_yet", "sweeper_paused"],
-      ...["webhooks_unknown", "alerts_failing", "result_dropped"],
+      ...["webhooks_unknown", "alerts_failing", "result_dropped", "timers_broken"],
       // Only the fault that recurs, and the pause.
       ...["not_recording", "load_failing"],
     ]),

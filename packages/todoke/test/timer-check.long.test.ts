@@ -239,10 +239,46 @@ test.for(["passesRecords", "skipsEmpty"] as const)(
   },
 );
 
-test("todoke check says that it gets no result through a wrapper", async () => {
-  await deploy("dropsResult");
+test("a wrapper that fails for a moment does not end the check", async () => {
+  await deploy("failsAtFirst");
   await minutes(1);
+  expect(await readBroken()).toBeUndefined();
+  await minutes(5);
+  expect(await readBroken()).toMatchObject([{ count: 2 }]);
+});
+
+test("a wrapper that drops the result keeps a problem open, and the sweeper says why", async () => {
+  await deploy("needsNote");
+  await minutes(1);
+  await deploy("dropsResult");
+  await minutes(6);
+  expect(await get("/sweeper")).toMatchObject({
+    broken_timers: [{ count: 2 }],
+    failing_tasks: [{ name: "timer check", error: expect.stringContaining("returns no result") }],
+  });
   expect(await checkTimers()).toEqual([expect.stringMatching(/^warning They were not checked/)]);
+});
+
+test("todoke check also finds a timer that was set after the sweeper's check", async () => {
+  await whole.system.reset();
+  await deploy("ignoresDue");
+  await minutes(1);
+  await setTimers(buildReminders("set", { id: "due", at: firstDue }));
+  expect(await checkTimers()).toEqual([
+    expect.stringMatching(/^failure .* delete 1 waiting timer\./),
+  ]);
+});
+
+test("a timer of the past waits only since it was set", async () => {
+  await fetch(`${whole.web.url}/api/v1/sweeper/pause`, {
+    method: "POST",
+    headers: { "content-type": "application/json", "x-ops-token": whole.web.tokens.admin ?? "" },
+    body: JSON.stringify({ reason: "Maintenance" }),
+  });
+  const setAfter = whole.system.clock.now();
+  await setTimers(buildReminders("old", { id: "past", at: Date.parse("2001-01-01") }));
+  await minutes(2);
+  expect(Date.parse((await get("/sweeper")).timers_waiting.since)).toBeGreaterThanOrEqual(setAfter);
 });
 
 test("todoke check does not blame AWS for the sandbox's clock", async () => {

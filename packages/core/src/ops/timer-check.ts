@@ -28,8 +28,8 @@ export interface TimerCheck {
   readonly broken: readonly BrokenTimers[];
   /** Set while a pass is unfinished. */
   readonly pass?: TimerPass;
-  /** When the next pass starts, if the last one has found anything. */
+  /** When the next pass starts, if this result can become outdated. */
   readonly again_at?: string;
-  /** The app's wrapper around the consumer's handler does not pass the question on. */
-  readonly is_unanswered?: true;
+  /** How many passes in a row have got no result through the app's wrapper around the consumer. */
+  readonly unanswered?: number;
 }

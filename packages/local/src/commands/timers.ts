@@ -1,6 +1,6 @@
 // Decides which timers `--once` sends. A due event can set the next timer, so a sweeper that ran on
 // its schedule could keep the run from ending.
-import { type Ledger, scanTimerTimes } from "../system/ledger.ts";
+import { type Ledger, scanTimers } from "../system/ledger.ts";
 import type { System } from "../system/system.ts";
 import { sum } from "./summary.ts";
 
@@ -10,7 +10,8 @@ const MAX_SWEEPS = 100;
 export type TimerControl = ReturnType<typeof createTimerControl>;
 
 /** @param ledgers those of all components */
-export function createTimerControl({ components, clock }: System, ledgers: readonly Ledger[]) {
+export function createTimerControl(system: System, ledgers: readonly Ledger[]) {
+  const { components, clock } = system;
   let sweepsLeft = MAX_SWEEPS;
   /** Epoch milliseconds. The run does not go on for a timer with a later time. */
   let cutoff = Infinity;
@@ -18,8 +19,7 @@ export function createTimerControl({ components, clock }: System, ledgers: reado
   const countSent = () => sum(ledgers.map(({ sentByTimers }) => sentByTimers));
 
   /** @returns the due times of all waiting timers in ISO 8601, earliest first */
-  const listTimes = async () =>
-    (await Promise.all(components.map(scanTimerTimes))).flat().toSorted();
+  const listTimes = async () => (await scanTimers(system)).map(({ dueAt }) => dueAt);
 
   /** @returns when the next timer of this run is due, in epoch milliseconds, or Infinity */
   async function findNextTime(): Promise<number> {

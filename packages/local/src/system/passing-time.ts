@@ -1,7 +1,7 @@
 // Moves the clock in steps, and lets the functions finish after each. A due event then gets its own
 // time as `recordedAt`, so a timer that it sets for "three days later" is visited in the same move.
 import { setTimeout as wait } from "node:timers/promises";
-import { scanTimerTimes } from "./ledger.ts";
+import { scanTimers } from "./ledger.ts";
 import { moveClockThroughPauses } from "./long-pauses.ts";
 import type { System } from "./system.ts";
 
@@ -18,27 +18,22 @@ export async function passThroughTime(system: System, seconds: number): Promise<
   using cleanup = new DisposableStack();
   for (const { source } of listReaders(system)) cleanup.defer(source.skipBatchWindow());
   let secondsLeft = seconds;
-  let leastStep = 0;
-  let firstTimerBefore: number | undefined;
+  let retryStep = 0;
+  let firstTimerBefore: string | undefined;
 
   await waitUntilIdle(system, deadline);
   while (secondsLeft > 0 && !deadline.aborted) {
-    const timerTimes = await listTimerTimes(system);
-    const now = system.clock.now();
-    const timers = timerTimes.map((time) => Math.ceil((time - now) / 1_000));
-    const messages = listSecondsToMessages(system);
-    const nextStop = findLeast([
+    const { untilPlanned, untilRetry, firstTimer } = await findNextWork(system);
+    // A due timer that is held back, or an event that keeps failing, would stop the clock every
+    // second. So the steps for those double, until a timer is sent or nothing is retried.
+    if (untilRetry === Infinity || firstTimer !== firstTimerBefore) retryStep = 0;
+    firstTimerBefore = firstTimer;
+    const step = Math.min(
       secondsLeft,
-      ...timers.filter((until) => until > 0),
-      ...messages.filter((until) => until >= SHORT_SECONDS),
-    ]);
-    // A due timer that is held back, or an event that keeps failing, would stop the clock every few
-    // seconds. So those steps double, for as long as no timer is sent.
-    const nextWork = findLeast([...timers, ...messages]);
-    if (nextWork >= nextStop || timerTimes[0] !== firstTimerBefore) leastStep = 0;
-    const step = Math.min(nextStop, Math.max(nextWork, leastStep, 1));
-    leastStep = step < nextStop ? Math.max(SHORT_SECONDS, 2 * leastStep) : leastStep;
-    firstTimerBefore = timerTimes[0];
+      Math.max(1, untilPlanned),
+      Math.max(1, untilRetry, retryStep),
+    );
+    if (step < untilPlanned) retryStep = Math.max(SHORT_SECONDS, 2 * retryStep);
 
     await moveClockThroughPauses(system, step);
     secondsLeft -= step;
@@ -50,10 +45,32 @@ export async function passThroughTime(system: System, seconds: number): Promise<
   return secondsLeft;
 }
 
-/** @returns epoch milliseconds, earliest first */
-async function listTimerTimes({ components }: System): Promise<number[]> {
-  const times = await Promise.all(components.map(scanTimerTimes));
-  return times.flat().toSorted().map(Date.parse);
+/**
+ * @returns in seconds, or Infinity. `untilPlanned` is for what the app has asked for: a future timer,
+ * a delay, or a long `RetryAfter`. `untilRetry` is for a due timer or a short backoff.
+ */
+async function findNextWork(system: System) {
+  const timers = await scanTimers(system);
+  const secondsUntil = (time: number, now = Date.now()) => Math.ceil((time - now) / 1_000);
+  const untilTimers = timers.map(({ dueAt }) =>
+    secondsUntil(Date.parse(dueAt), system.clock.now()),
+  );
+  const readers = listReaders(system);
+  const untilBackoffs = readers.flatMap(({ messaging, queue }) =>
+    messaging.hiddenIn(queue).map(({ visibleAt }) => secondsUntil(visibleAt())),
+  );
+  return {
+    firstTimer: timers[0]?.key,
+    untilPlanned: findLeast([
+      ...untilTimers.filter((seconds) => seconds > 0),
+      ...untilBackoffs.filter((seconds) => seconds >= SHORT_SECONDS),
+      ...readers.map(({ messaging, queue }) => secondsUntil(messaging.firstDelayEnd(queue))),
+    ]),
+    untilRetry: findLeast([
+      ...untilTimers.filter((seconds) => seconds <= 0),
+      ...untilBackoffs.filter((seconds) => seconds < SHORT_SECONDS),
+    ]),
+  };
 }
 
 /** Each queue that a function reads. The messages of a paused consumer need no step and no wait. */
@@ -65,15 +82,6 @@ const listReaders = ({ components }: System) =>
       return queue ? { messaging, source, queue } : [];
     }),
   ]);
-
-/** How long it is until the backoffs end, and the first delay of each queue. */
-const listSecondsToMessages = (system: System): number[] =>
-  listReaders(system)
-    .flatMap(({ messaging, queue }) => [
-      messaging.firstDelayEnd(queue),
-      ...messaging.hiddenIn(queue).map(({ visibleAt }) => visibleAt()),
-    ])
-    .map((end) => Math.ceil((end - Date.now()) / 1_000));
 
 const findLeast = (values: readonly number[]): number =>
   values.reduce((least, value) => Math.min(least, value), Infinity);

@@ -65,6 +65,14 @@ test("one step of 19 days runs each timer, delay and retry at its own time", asy
   expect((await ask("GET", "/overview")).causes).toEqual([]);
 });
 
+test("short delays and timers of the past do not make the steps grow", async () => {
+  await start("delayed", ...Array(7).fill({ by: "delay", seconds: 30 }));
+  await start("past", ...Array(7).fill({ by: "timer", seconds: -DAY }));
+  await pass(DAY);
+  // The machine's own time adds a few seconds to each step.
+  for (const id of ["delayed", "past"]) expect(await readHours(id)).toEqual(Array(7).fill(0));
+});
+
 test("a jump runs only the first timer, at its end", async () => {
   await start("dunning", ...[1, 3].map(afterDays));
   await expect.poll(async () => (await ask("GET", "/sweeper/timers")).total.count).toBe(1);

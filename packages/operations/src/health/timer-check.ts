@@ -29,6 +29,12 @@ const SAVE_MILLISECONDS = 2_000;
  */
 const computePauseMilliseconds = (checked: number): number => Math.max(5 * 60_000, checked * 36);
 
+/**
+ * A wrapper can fail for a while. But one that never passes the probe on may be correct, and each
+ * probe that it rejects counts as an error of the consumer.
+ */
+const UNANSWERED_PASSES = 3;
+
 export interface TimerCheckResult {
   readonly check: TimerCheck;
   /** Why the pass could not go on. `check` has what it found until then. */
@@ -46,35 +52,45 @@ export async function checkTimers(
   context: OperationsContext & { readonly consumer: ConsumerFunction },
 ): Promise<TimerCheckResult> {
   const known = before?.broken ?? [];
-  const unfinished = before?.deployed_at === deployed_at ? before.pass : undefined;
-  let pass: TimerPass = unfinished ?? { checked: 0, broken: [] };
+  const ofThisDeploy = before?.deployed_at === deployed_at ? before : undefined;
+  const planNextPass = (checked: number) => ({
+    again_at: isoTime(context.clock() + computePauseMilliseconds(checked)),
+  });
+  let pass: TimerPass = ofThisDeploy?.pass ?? { checked: 0, broken: [] };
   let error: string | undefined;
   try {
     while (timeLeft() > PAGE_MILLISECONDS) {
       const page = { limit: PAGE_TIMERS, cursor: pass.cursor };
       const { timers, cursor } = await readTimerPage({}, page, context);
       const faults = await askConsumer(timers, timeLeft, context);
-      if (faults === undefined)
-        return { check: { deployed_at, broken: known, is_unanswered: true } };
+      if (faults === undefined) {
+        // An open problem cannot end without an answer, so the pass is then repeated.
+        const unanswered = (ofThisDeploy?.unanswered ?? 0) + 1;
+        const broken = withNewProblems(known, pass);
+        const isRepeated = unanswered < UNANSWERED_PASSES || broken.length > 0;
+        return { check: { deployed_at, broken, unanswered, ...(isRepeated && planNextPass(0)) } };
+      }
       const checked = pass.checked + timers.length;
       const broken = addFaults(pass.broken, timers, faults, known, isoTime(context.clock()));
-      if (cursor === undefined) {
-        const again_at = isoTime(context.clock() + computePauseMilliseconds(checked));
-        return { check: { deployed_at, broken, ...(broken.length > 0 && { again_at }) } };
-      }
+      if (cursor === undefined)
+        return { check: { deployed_at, broken, ...(broken.length > 0 && planNextPass(checked)) } };
       pass = { cursor, checked, broken };
     }
   } catch (cause) {
     error = errorText(cause);
   }
-  // Only a whole pass shows that a problem is over. But a new one is reported at once.
-  const added = pass.broken.filter((found) => !known.some((other) => isSame(found, other)));
-  return { check: { deployed_at, broken: [...known, ...added], pass }, error };
+  return { check: { deployed_at, broken: withNewProblems(known, pass), pass }, error };
 }
+
+/** Only a whole pass shows that a problem is over. But a new one is reported at once. */
+const withNewProblems = (known: readonly BrokenTimers[], { broken }: TimerPass): BrokenTimers[] => [
+  ...known,
+  ...broken.filter((found) => !known.some((other) => isSame(found, other))),
+];
 
 /**
  * For `todoke check`, which usually runs before the sweeper has noticed the deploy. So it asks the
- * consumer itself, unless the sweeper's result is current and has found nothing.
+ * consumer itself.
  *
  * @returns undefined if the consumer cannot be asked, as under `sst dev`
  * @throws if Lambda or Ops cannot be read
@@ -90,10 +106,11 @@ export async function checkTimersNow(
     readSweeperState(context),
   ]);
   if (deploy === undefined) return undefined;
-  // What an earlier deploy had broken says nothing about this one.
-  const stored = state?.timer_check?.deployed_at === deploy.at ? state.timer_check : undefined;
-  if (stored && !stored.pass && !stored.again_at) return { check: stored };
-  return checkTimers(stored, deploy.at, timeLeft, { ...context, consumer });
+  // If the time is too short for all timers, the sweeper's result has the later ones. But only a
+  // whole pass of this deploy is free of what an earlier deploy had broken.
+  const stored = state?.timer_check;
+  const isCurrent = stored?.deployed_at === deploy.at && !stored.pass && !stored.unanswered;
+  return checkTimers(isCurrent ? stored : undefined, deploy.at, timeLeft, { ...context, consumer });
 }
 
 /**

@@ -30,10 +30,12 @@ export async function runTimerCheck(
     return NOT_RUN;
   const before = reading?.facts.sweeper.flag?.timer_check;
   const isOutdated = before?.again_at !== undefined && before.again_at <= isoTime(clock());
-  if (before?.deployed_at === deployedAt && !before.pass && !isOutdated) return undefined;
+  if (before?.deployed_at === deployedAt && !before.pass && !isOutdated)
+    return before.unanswered ? NOT_RUN : undefined;
 
   const context = { ...operations, consumer };
   const { check, error } = await checkTimers(before, deployedAt, timeLeft, context);
   await saveTimerCheck(check, operations, { abortSignal: abortBefore(timeLeft, 500) });
-  return error;
+  if (!check.unanswered || check.broken.length === 0) return error;
+  return "The consumer's wrapper returns no result, so it is unknown whether the broken timers are fixed";
 }

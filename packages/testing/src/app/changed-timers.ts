@@ -31,11 +31,21 @@ const versions = {
   wildcard: () => createConsumer({ events: others, ignore: ["reminder.*"] }),
   byFunction: () =>
     createConsumer({ events: reminderEvents, ignore: (_, { attributes }) => !attributes.tenant }),
+  ignoresDue: () =>
+    createConsumer({ events: reminderEvents, ignore: (_, { type }) => type === "reminder.due" }),
   crashes: () => () => Promise.reject(new TypeError("No database")),
   skipsEmpty: (): ConsumerHandler => (event, context) =>
     event.Records.length === 0 ? undefined : needsNote()(event, context),
   dropsResult: (): ConsumerHandler => async (event, context) =>
     void (await needsNote()(event, context)),
+  /** One probe makes three calls, whose errors differ as those of a wrapper that rejects it. */
+  failsAtFirst(): ConsumerHandler {
+    const errors = ["socket hang up", "socket hang up", "connect ETIMEDOUT"];
+    return (event, context) => {
+      const error = errors.shift();
+      return error ? Promise.reject(new Error(error)) : needsNote()(event, context);
+    };
+  },
   passesRecords:
     (): ConsumerHandler =>
     ({ Records }, context) => {

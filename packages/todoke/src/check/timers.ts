@@ -36,7 +36,7 @@ function describeBroken({ reason, count, first_due_at, error = "" }: BrokenTimer
 function describeUnchecked({ check, error }: Partial<TimerCheckResult>): Finding | undefined {
   if (error !== undefined)
     return unknown(`They could not be checked. ${toSentence(error)}`, "Fix that, and check again.");
-  if (check?.is_unanswered)
+  if (check?.unanswered)
     return warning("They were not checked, because the consumer gave no result.", WRAPPER_REMEDY);
   if (check?.pass === undefined) return undefined;
   return note(

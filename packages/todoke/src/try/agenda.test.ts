@@ -37,3 +37,13 @@ test("many steps are no loop, if time passes or each has its own event", async (
   await agenda.runUntil(1_500);
   expect(runs).toBe(3_000);
 });
+
+test("a chain of messages without an end is a loop", async () => {
+  const agenda = createAgenda(0);
+  const addNext = async () => {
+    agenda.add({ at: 0, run: addNext });
+    return true;
+  };
+  await addNext();
+  await expect(agenda.runUntil(0)).rejects.toThrow("a chain of 1000 deliveries");
+});

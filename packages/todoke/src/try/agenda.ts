@@ -20,11 +20,15 @@ interface Origin {
 interface Entry {
   readonly step: Step;
   readonly origin: Origin;
+  /** How many steps have led from its origin to it. */
+  readonly depth: number;
   isWoken: boolean;
 }
 
-/** Follow-ups need no such limit, because the consumer ends their chain. */
+/** Timers can double, so their number has a limit. One event may have any number of follow-ups. */
 const MAX_TIMERS_AT_ONCE = 1_000;
+/** The consumer ends a chain of follow-ups much earlier. But it does not count the events that a mock sends. */
+const MAX_DEPTH = 1_000;
 
 export type Agenda = ReturnType<typeof createAgenda>;
 
@@ -50,10 +54,18 @@ export function createAgenda(start: number) {
 
   async function run(entry: Entry): Promise<void> {
     const { step, origin } = entry;
-    if (step.timer && ++origin.timers > MAX_TIMERS_AT_ONCE) {
+    function endLoop(text: string): never {
       entries = entries.filter((other) => other.origin !== origin);
-      throw new Error(
+      throw new Error(text);
+    }
+    if (step.timer && ++origin.timers > MAX_TIMERS_AT_ONCE) {
+      endLoop(
         `One event has led to ${MAX_TIMERS_AT_ONCE} timers that were due at once, and the next is ${step.timer.eventId}. That looks like a loop. Set each next timer to a time after recordedAt.`,
+      );
+    }
+    if (!step.timer && entry.depth > MAX_DEPTH) {
+      endLoop(
+        `One event has led to a chain of ${MAX_DEPTH} deliveries without any time passing. That looks like a loop. The last entries of app.events show it.`,
       );
     }
     entries = entries.filter((other) => other !== entry);
@@ -68,8 +80,9 @@ export function createAgenda(start: number) {
     now: (): number => now,
     listSteps: (): Step[] => entries.map(({ step }) => step),
     add(step: Step): void {
-      const origin = (step.at <= now && running?.origin) || { timers: 0 };
-      entries.push({ step, origin, isWoken: false });
+      const cause = step.at <= now ? running : undefined;
+      const { origin = { timers: 0 }, depth = 0 } = cause ?? {};
+      entries.push({ step, origin, depth: depth + 1, isWoken: false });
     },
     /** If a step throws, the clock stays at its time, and the other steps are kept. */
     async runUntil(end: number): Promise<void> {

@@ -11,9 +11,17 @@ import { toTimerMessage, type WaitingTimer } from "@todoke/core/inbox/timer";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
 import { createRetry, type Retry } from "@todoke/core/recording/outcome";
 import { computeNotBefore } from "@todoke/core/retrying/delays";
+import type { QueueSender } from "@todoke/core/sending/send";
 import { trialQueue } from "@todoke/core/sending/trial-queue";
 import type { Agenda } from "./agenda.ts";
-import { type Delivery, findDelayFault, planDelay, planWait, toRecord } from "./app-retries.ts";
+import {
+  type Delivery,
+  findDelayFault,
+  planDelay,
+  planWait,
+  toNextDelivery,
+  toRecord,
+} from "./app-retries.ts";
 import { type ConsumerSettings, openTestConsumer, startInvocation } from "./test-consumer.ts";
 import type { TestTables } from "./test-tables.ts";
 import {
@@ -29,6 +37,7 @@ export type AppEvent = { readonly at: Date } & (AnyTried | { readonly outcome: "
 interface Settings extends Omit<ConsumerSettings, "clock"> {
   readonly database: SenderDatabase | undefined;
   readonly agenda: Agenda;
+  readonly queue: QueueSender;
   readonly publish: (notification: TriedNotification) => void;
   readonly onEvent: (event: AppEvent) => void;
 }
@@ -38,19 +47,22 @@ export async function openAppConsumer(
   tables: TestTables,
   settings: Settings,
 ): Promise<(message: QueueMessage, delaySeconds?: number) => string> {
-  const { database, agenda, publish, onEvent } = settings;
+  const { database, agenda, queue, publish, onEvent } = settings;
   const prepareBatch = await openTestConsumer(tables, { ...settings, clock: agenda.now });
 
   function enqueue(message: QueueMessage, at: number, timer?: WaitingTimer): string {
     const sentAt = timer ? Math.max(at, agenda.now()) : agenda.now();
-    const delivery = { messageId: randomUUID(), sentAt, attempt: 1 };
+    const delivery = { messageId: randomUUID(), sentAt, at, attempt: 1 };
     agenda.add({ at, ...(timer && { timer }), run: () => deliver(message, delivery) });
     return delivery.messageId;
   }
 
-  // On AWS, a definition cannot send to its own component. So it does not get the test's queue.
+  // On AWS, a definition can send only to another component, which it must name.
   const deliver = (message: QueueMessage, delivery: Delivery): Promise<boolean> =>
-    trialQueue.run(undefined, () => recordMessage(message, delivery));
+    trialQueue.run(
+      (to) => (to === undefined ? undefined : queue),
+      () => recordMessage(message, delivery),
+    );
 
   async function recordMessage(message: QueueMessage, delivery: Delivery): Promise<boolean> {
     const now = agenda.now();
@@ -87,8 +99,7 @@ export async function openAppConsumer(
         enqueue(toTimerMessage(timer), Date.parse(timer.dueAt), timer);
     }
     if (next) {
-      const waitingSince = next.waitError && (delivery.waitingSince ?? now);
-      const again = { ...delivery, attempt: delivery.attempt + 1, waitingSince };
+      const again = toNextDelivery(delivery, next.at, next.waitError !== undefined, now);
       agenda.add({ ...next, run: () => deliver(message, again) });
     }
     return hasRecorded;

@@ -11,6 +11,8 @@ export interface Delivery {
   readonly messageId: string;
   readonly sentAt: number;
   readonly attempt: number;
+  /** When SQS would deliver it. A message that waits for another event is also tried earlier. */
+  readonly at: number;
   /** When it first had to wait for another event. */
   readonly waitingSince?: number | undefined;
 }
@@ -43,10 +45,23 @@ export function planWait(delivery: Delivery, waitSeconds: number, now: number): 
     LONGEST_WAIT_SECONDS,
   );
   const end = (delivery.waitingSince ?? now) + Math.max(allowed, LEAST_WAIT_SECONDS) * 1_000;
+  if (now < delivery.at) return delivery.at;
   if (now >= end) return undefined;
   const isQuick = delivery.attempt <= QUICK_PAUSES_SECONDS.length;
   const seconds = Math.max(getBackoffSeconds(delivery), isQuick ? 0 : allowed / TRIES_OF_LONG_WAIT);
   return Math.min(end, now + Math.ceil(seconds) * 1_000);
+}
+
+/** An early try of a waiting message does not happen on AWS, so it uses up no attempt. */
+export function toNextDelivery(
+  delivery: Delivery,
+  at: number,
+  isWait: boolean,
+  now: number,
+): Delivery {
+  if (isWait && now < delivery.at) return delivery;
+  const waitingSince = isWait ? (delivery.waitingSince ?? now) : undefined;
+  return { ...delivery, at, attempt: delivery.attempt + 1, waitingSince };
 }
 
 /** `RetryAfter` never shortens the backoff. */

@@ -1,5 +1,6 @@
 // A subscriber of `tryApp`: it handles each notification of the topic, with its own inbox.
 import { randomUUID } from "node:crypto";
+import { WriteRefused } from "@todoke/core/base/errors";
 import { isoTime } from "@todoke/core/base/time";
 import type { Warnings } from "@todoke/core/diagnostics/warnings";
 import { type QueueSender, sendEvents } from "@todoke/core/sending/send";
@@ -13,13 +14,22 @@ import {
   type Subscriber,
 } from "@todoke/core/subscriber/subscriber";
 import type { Agenda } from "./agenda.ts";
-import { type Delivery, findDelayFault, planDelay, planWait } from "./app-retries.ts";
+import {
+  type Delivery,
+  findDelayFault,
+  planDelay,
+  planWait,
+  toNextDelivery,
+} from "./app-retries.ts";
 import { startInvocation } from "./test-consumer.ts";
 import { openSubscriberInbox, type TestSubscriber } from "./test-subscriber.ts";
 import { INBOX, type TestTables } from "./test-tables.ts";
 import type { TriedNotification } from "./tried-event.ts";
 
 const { maxAttempts, visibilitySeconds } = toDeliverySettings({});
+
+const isMissingRow = (error: unknown): boolean =>
+  error instanceof WriteRefused && error.reason === "row_missing";
 
 interface Settings {
   readonly agenda: Agenda;
@@ -60,8 +70,9 @@ export async function openAppSubscriber(
       delaying: { mode: "waits", check },
       moveToUndelivered: async () => undefined,
     };
-    const outcome = await trialQueue.run(queue, () =>
-      handleNotification(notification, handler, startInvocation(), subscriber, carrier),
+    const outcome = await trialQueue.run(
+      () => queue,
+      () => handleNotification(notification, handler, startInvocation(), subscriber, carrier),
     );
     if (outcome.kind === "done" && outcome.warning) warn(outcome.warning);
     if (outcome.kind === "done" || outcome.kind === "skipped") return true;
@@ -73,19 +84,19 @@ export async function openAppSubscriber(
         outcome.thrown && { cause: outcome.thrown.error },
       );
     if (outcome.kind === "given-up") throw toError("gives up on");
-    const isWait = outcome.why === "not_yet";
+    const isWait = outcome.why === "not_yet" || isMissingRow(outcome.thrown?.error);
     const delayedAt = outcome.not_before && planDelay(delivery, outcome.not_before, now);
     const at = isWait ? planWait(delivery, maxAttempts * visibilitySeconds, now) : delayedAt;
     if (!at) throw toError(isWait ? "has waited too long with" : "fails on");
-    const waitingSince = isWait ? (delivery.waitingSince ?? now) : undefined;
-    const again = { ...delivery, attempt: delivery.attempt + 1, waitingSince };
+    const again = toNextDelivery(delivery, at, isWait, now);
     const waitError = isWait ? toError("still waits with") : undefined;
     agenda.add({ at, waitError, run: () => deliver(published, again) });
     return false;
   }
 
   return (published) => {
-    const delivery = { messageId: randomUUID(), sentAt: agenda.now(), attempt: 1 };
-    agenda.add({ at: delivery.sentAt, run: () => deliver(published, delivery) });
+    const at = agenda.now();
+    const delivery = { messageId: randomUUID(), sentAt: at, at, attempt: 1 };
+    agenda.add({ at, run: () => deliver(published, delivery) });
   };
 }

@@ -150,12 +150,23 @@ describe("subscribers", () => {
     await expect(running?.send(noted, { id: "late" })).rejects.toThrow("tryApp has ended");
   });
 
-  test("a definition cannot send, as on AWS", async () => {
+  test("a definition cannot send to its own component, as on AWS", async () => {
     const sends = defineEvent({ ...stepShape, load: () => send(noted, { id: "n" }) });
     const trial = tryApp({ events: [noted, sends] }, { now }, (app) =>
       app.send(sends, { id: "a", gaps: [] }),
     );
     await expect(trial).rejects.toThrow("A definition cannot send to its own component");
+  });
+
+  test("a definition can send to another component", async () => {
+    const sends = defineEvent({
+      ...stepShape,
+      load: () => send(noted, { id: "n" }, { to: "Other" }),
+    });
+    await tryApp({ events: [noted, sends] }, { now }, async (app) => {
+      await app.send(sends, { id: "a", gaps: [] });
+      expect(log(app)).toEqual(["a/0 recorded 0", "n recorded 0"]);
+    });
   });
 
   test("two apps at once keep their own rows and clocks", async () => {
@@ -312,6 +323,24 @@ describe("a retry that the app asks for", () => {
       await app.send(noted, { id: "second" });
       expect(await app.rows()).toMatchObject([{ count: 1 }, { count: 1 }]);
     });
+  });
+
+  test("a subscriber's missing row waits too, and an early try uses up no attempt", async () => {
+    const attempts = new Set<number | undefined>();
+    const subscribers = [
+      subscribe({
+        noted: async ({ body }, { once, attempt }) => {
+          if (body.id !== "first") return;
+          attempts.add(attempt);
+          await once([Row.patch({ id: "last" }).add({ count: 1 })]);
+        },
+      }),
+    ];
+    await tryApp({ events, subscribers }, { now }, async (app) => {
+      for (const id of ["first", "a", "b", "c", "last"]) await app.send(noted, { id });
+      expect(await app.rows()).toContainEqual(expect.objectContaining({ id: "last", count: 1 }));
+    });
+    expect([...attempts]).toEqual([1, 2]);
   });
 
   test("RetryAfter runs load and a handler again at that time", async () => {

@@ -47,7 +47,7 @@ export interface RunningApp {
    */
   advanceTo(time: Date): Promise<void>;
   /** All DynamoDB rows, as in the result of `tryEvent`. */
-  readonly rows: () => Promise<readonly Row[]>;
+  rows(): Promise<readonly Row[]>;
   /** The outcome of each event so far, in order. */
   readonly events: readonly AppEvent[];
   /** The timers that wait, earliest first. */
@@ -106,6 +106,7 @@ export async function tryApp<Result, Use extends string = "call">(
       warn,
       maximumMessageSize,
       agenda,
+      queue,
       database: consumer.database,
       publish(notification) {
         for (const deliver of deliveries) deliver(notification);
@@ -142,7 +143,10 @@ export async function tryApp<Result, Use extends string = "call">(
     };
     const findWaitError = () => agenda.listSteps().find(({ waitError }) => waitError)?.waitError;
     try {
-      const result = await trialQueue.run(queue, () => test(runningApp));
+      const result = await trialQueue.run(
+        () => queue,
+        () => test(runningApp),
+      );
       await calls.run(agenda.now);
       const waitError = findWaitError();
       if (waitError) throw waitError;

@@ -118,7 +118,7 @@ function exportsOf({ program, checker }: Project, sections: readonly string[]): 
       const parameters = signature.getParameters();
       if (!isNew(signature.declaration, [...path, `(${parameters.length})`])) continue;
       if (!THROWN_BY_TODOKE.includes(name)) {
-        if (isNamed) add(path, `${name}(${parameters.length})`);
+        if (isNamed && parameters.length > 0) add(path, `${name}(${parameters.length})`);
         for (const one of parameters) visit(checker.getTypeOfSymbol(one), [...path, one.name]);
       }
       visit(checker.getReturnTypeOfSignature(signature), [...path, "result"]);
