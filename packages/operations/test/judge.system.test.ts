@@ -378,7 +378,11 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
   [
     "timers_broken",
     (now) => {
-      const times = { first_due_at: isoTime(now + 86_400_000), found_at: began };
+      const times = {
+        first_due_at: isoTime(now + 86_400_000),
+        found_at: began,
+        checked_at: isoTime(now),
+      };
       const broken = [{ event_type: "invoice.due", reason: "schema_failed", count: 6, ...times }];
       const timer_check = { deployed_at: began, broken };
       return { sweeper: { ...buildFacts(now).sweeper, flag: { timer_check } } };

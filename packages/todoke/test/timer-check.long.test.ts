@@ -124,7 +124,11 @@ test("a schema that refuses waiting timers alerts within minutes, and a fix ends
   ]);
   await minutes(3);
   const found = { event_type: "reminder.due", reason: "schema_failed", count: 2 };
-  const times = { first_due_at: isoTime(firstDue), found_at: expect.any(String) };
+  const times = {
+    first_due_at: isoTime(firstDue),
+    found_at: expect.any(String),
+    checked_at: expect.any(String),
+  };
   expect(await readBroken("viewer")).toEqual([{ ...found, ...times }]);
   expect((await get("/overview")).causes).toMatchObject([
     {
@@ -151,6 +155,14 @@ test("a schema that refuses waiting timers alerts within minutes, and a fix ends
   expect(await readBroken()).toBeUndefined();
   expect(alerts.slice(1)).toEqual([expect.stringContaining("Redrive the dead letters")]);
   expect(effects).toEqual([]);
+});
+
+test("an alert that comes after the next deploy does not blame that deploy", async () => {
+  await deploy("needsNote");
+  await minutes(2);
+  await deploy("first");
+  await whole.system.sweeper.run();
+  expect(alerts).toEqual([expect.stringContaining("The consumer was deployed again since")]);
 });
 
 test.for([

@@ -10,7 +10,9 @@ export interface BrokenTimers {
   readonly error?: string;
   readonly count: number;
   readonly first_due_at: string;
+  /** When a pass first found this problem, and when the last one did. */
   readonly found_at: string;
+  readonly checked_at: string;
 }
 
 /** One pass through all waiting timers. It can take several runs. */

@@ -1,6 +1,7 @@
 // What only an alert says. These texts are apart from the others, so that the page does not load them.
 
 const en = {
+  actOn: (cause: string) => `Action needed. ${cause}.`,
   over: "This problem is over: ",
   silent: "No longer shown, and not marked as fixed: ",
   unconfirmed: "Sent again, not confirmed: ",
@@ -10,6 +11,7 @@ const en = {
 };
 
 const ja: typeof en = {
+  actOn: (cause) => `対応が必要です。${cause}。`,
   over: "次の問題は解消しました：",
   silent: "対応済みにならないまま、表示期限を過ぎました：",
   unconfirmed: "再送済み（処理は未確認）：",

@@ -330,6 +330,7 @@ const rows = {
     page: "/sweeper",
     alert: { about: "timers", name: "broken", per: ["reason", "event_types"], endsWith: "absence" },
     error: "payload",
+    isWait: true,
   },
   timers_waiting: {
     part: "none",

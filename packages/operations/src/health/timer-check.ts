@@ -66,7 +66,7 @@ export async function checkTimers(
       if (faults === undefined) {
         // An open problem cannot end without an answer, so the pass is then repeated.
         const unanswered = (ofThisDeploy?.unanswered ?? 0) + 1;
-        const broken = withNewProblems(known, pass);
+        const broken = withNewProblems(known, pass, deployed_at);
         const isRepeated = unanswered < UNANSWERED_PASSES || broken.length > 0;
         return { check: { deployed_at, broken, unanswered, ...(isRepeated && planNextPass(0)) } };
       }
@@ -79,14 +79,22 @@ export async function checkTimers(
   } catch (cause) {
     error = errorText(cause);
   }
-  return { check: { deployed_at, broken: withNewProblems(known, pass), pass }, error };
+  return { check: { deployed_at, broken: withNewProblems(known, pass, deployed_at), pass }, error };
 }
 
-/** Only a whole pass shows that a problem is over. But a new one is reported at once. */
-const withNewProblems = (known: readonly BrokenTimers[], { broken }: TimerPass): BrokenTimers[] => [
-  ...known,
-  ...broken.filter((found) => !known.some((other) => isSame(found, other))),
-];
+/**
+ * Only a whole pass shows that a problem is over, and has all its timers. But what this deploy is
+ * first seen to break is reported at once.
+ */
+function withNewProblems(
+  known: readonly BrokenTimers[],
+  { broken }: TimerPass,
+  deployedAt: string,
+): BrokenTimers[] {
+  const counted = known.filter(({ checked_at }) => checked_at >= deployedAt);
+  const all = [...counted, ...broken, ...known];
+  return all.filter((timers, index) => all.findIndex((other) => isSame(timers, other)) === index);
+}
 
 /**
  * For `todoke check`, which usually runs before the sweeper has noticed the deploy. So it asks the
@@ -106,11 +114,14 @@ export async function checkTimersNow(
     readSweeperState(context),
   ]);
   if (deploy === undefined) return undefined;
-  // If the time is too short for all timers, the sweeper's result has the later ones. But only a
-  // whole pass of this deploy is free of what an earlier deploy had broken.
-  const stored = state?.timer_check;
-  const isCurrent = stored?.deployed_at === deploy.at && !stored.pass && !stored.unanswered;
-  return checkTimers(isCurrent ? stored : undefined, deploy.at, timeLeft, { ...context, consumer });
+  // If the time is too short for all timers, the sweeper may have found later ones. But what an
+  // earlier deploy had broken says nothing about this one.
+  const broken =
+    state?.timer_check?.broken.filter(({ checked_at }) => checked_at >= deploy.at) ?? [];
+  return checkTimers({ deployed_at: deploy.at, broken }, deploy.at, timeLeft, {
+    ...context,
+    consumer,
+  });
 }
 
 /**
@@ -175,7 +186,7 @@ function addFaults(
     else {
       const found_at = known.find((other) => isSame(kind, other))?.found_at ?? now;
       const error = fault.error === undefined ? {} : { error: fault.error };
-      broken.push({ ...kind, ...error, count: 1, first_due_at: dueAt, found_at });
+      broken.push({ ...kind, ...error, count: 1, first_due_at: dueAt, found_at, checked_at: now });
     }
   }
   return broken;

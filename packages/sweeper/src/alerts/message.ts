@@ -81,7 +81,7 @@ export function buildAlertMessage(
   const otherNotes = notes.filter((note) => note !== sinceNote);
   const facts = [describeStart(alert.reported), ...otherNotes, zone];
   return toMessage(
-    state.actOn(title),
+    alerts.actOn(title),
     [effect, error ?? errorHint, advice.replaceAll("`", ""), facts.filter(Boolean).join(" · ")],
     href,
   );

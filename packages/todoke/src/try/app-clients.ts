@@ -1,5 +1,5 @@
 // Connects the app's own DynamoDB clients to the in-memory tables of a trial: one call of
-// `tryEvent`, `tryConsumer` or `trySubscriber`.
+// `tryEvent`, `tryConsumer`, `trySubscriber` or `tryApp`.
 //
 // This changes each client's `config`, which a document client shares with the client that it
 // wraps. A middleware would not do: the SDK looks for a region and credentials before a document

@@ -18,6 +18,7 @@ import {
   type Delivery,
   findDelayFault,
   planDelay,
+  planRetry,
   planWait,
   toNextDelivery,
   toRecord,
@@ -71,6 +72,7 @@ export async function openAppConsumer(
     const arrival = { record: toRecord(message, delivery), time: now };
     let hasRecorded = false;
     let next: NextDelivery | undefined;
+    let error: Error | undefined;
 
     for (const { received, record } of await prepareBatch([arrival])) {
       const uncommitted = await findUncommitted(received, database);
@@ -86,9 +88,11 @@ export async function openAppConsumer(
         const decision = decideAfterFailure(tried, delivery, now, where);
         if ("reason" in decision) {
           report(toRefusedEvent(decision));
-          throw new EventRefused(decision, await tables.rows(), `${where} is refused as `);
+          error ??= new EventRefused(decision, await tables.rows(), `${where} is refused as `);
+        } else {
+          next ??= decision;
+          error ??= decision.error;
         }
-        next ??= decision;
         continue;
       }
       report(tried);
@@ -100,8 +104,10 @@ export async function openAppConsumer(
     }
     if (next) {
       const again = toNextDelivery(delivery, next.at, next.waitError !== undefined, now);
-      agenda.add({ ...next, run: () => deliver(message, again) });
+      agenda.add({ at: next.at, waitError: next.waitError, run: () => deliver(message, again) });
     }
+    // Only now, so that a test which catches the error can go on as the app would.
+    if (error) throw error;
     return hasRecorded;
   }
 
@@ -128,12 +134,13 @@ async function findUncommitted(
 interface NextDelivery {
   readonly at: number;
   readonly waitError?: Error;
+  /** Set for a failure that the app has not asked for. */
+  readonly error?: Error;
 }
 
 /**
  * @param where names the event and the time
  * @returns the next delivery, or why the event becomes a dead letter
- * @throws for a failure that the app has not asked for
  */
 function decideAfterFailure(
   failure: Retry | Refusal,
@@ -155,7 +162,8 @@ function decideAfterFailure(
   if (failure.why === "not_committed")
     return wait({ reason: "commit_unknown", detail }, limits.defaultWaitSeconds);
   const pause = requestedPauseOf(thrown?.error);
-  if (pause === undefined) throw new Error(`${where} fails: ${detail}`, cause);
+  if (pause === undefined)
+    return { at: planRetry(delivery, now), error: new Error(`${where} fails: ${detail}`, cause) };
   const notBefore = computeNotBefore(pause, now);
   const fault = findDelayFault(delivery, notBefore, now, limits.maxReceives);
   if (fault === undefined) return { at: planDelay(delivery, notBefore, now) };

@@ -1,5 +1,5 @@
-// When `tryApp` delivers a message again. It retries only what the app has asked for: a wait for
-// another event, and `RetryAfter`. The queues have their default settings.
+// When `tryApp` delivers a message again: while it waits for another event, after `RetryAfter`, and
+// after an error that the test has caught. The queues have their default settings.
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
 import type { QueueRecord } from "@todoke/core/messages/message";
@@ -64,9 +64,12 @@ export function toNextDelivery(
   return { ...delivery, at, attempt: delivery.attempt + 1, waitingSince };
 }
 
+export const planRetry = (delivery: Delivery, now: number): number =>
+  now + getBackoffSeconds(delivery) * 1_000;
+
 /** `RetryAfter` never shortens the backoff. */
 export const planDelay = (delivery: Delivery, notBefore: string, now: number): number =>
-  Math.max(Date.parse(notBefore), now + getBackoffSeconds(delivery) * 1_000);
+  Math.max(Date.parse(notBefore), planRetry(delivery, now));
 
 /** @returns why SQS would not deliver the message again after this delay, if it would not */
 export function findDelayFault(

@@ -18,6 +18,7 @@ import {
   type Delivery,
   findDelayFault,
   planDelay,
+  planRetry,
   planWait,
   toNextDelivery,
 } from "./app-retries.ts";
@@ -84,13 +85,21 @@ export async function openAppSubscriber(
         outcome.thrown && { cause: outcome.thrown.error },
       );
     if (outcome.kind === "given-up") throw toError("gives up on");
-    const isWait = outcome.why === "not_yet" || isMissingRow(outcome.thrown?.error);
-    const delayedAt = outcome.not_before && planDelay(delivery, outcome.not_before, now);
-    const at = isWait ? planWait(delivery, maxAttempts * visibilitySeconds, now) : delayedAt;
-    if (!at) throw toError(isWait ? "has waited too long with" : "fails on");
-    const again = toNextDelivery(delivery, at, isWait, now);
-    const waitError = isWait ? toError("still waits with") : undefined;
-    agenda.add({ at, waitError, run: () => deliver(published, again) });
+    function retryAt(at: number, waitError?: Error): void {
+      const again = toNextDelivery(delivery, at, waitError !== undefined, now);
+      agenda.add({ at, waitError, run: () => deliver(published, again) });
+    }
+    if (outcome.why === "not_yet" || isMissingRow(outcome.thrown?.error)) {
+      const at = planWait(delivery, maxAttempts * visibilitySeconds, now);
+      if (at === undefined) throw toError("has waited too long with");
+      retryAt(at, toError("still waits with"));
+    } else if (outcome.not_before) {
+      retryAt(planDelay(delivery, outcome.not_before, now));
+    } else {
+      // A test that catches the error can go on as the app would.
+      retryAt(planRetry(delivery, now));
+      throw toError("fails on");
+    }
     return false;
   }
 

@@ -14,7 +14,7 @@ export function describeRefusal(authorization: string | undefined): string {
   const service = parseService(authorization);
   const advice =
     service === "dynamodb"
-      ? "Pass the client in the option clients of tryEvent, tryConsumer or trySubscriber, so that it uses the in-memory tables during that call. Or mock the client"
+      ? "Pass the client in the option clients of tryEvent, tryConsumer, trySubscriber or tryApp, so that it uses the in-memory tables during that call. Or mock the client"
       : "Mock the client";
   return `todoke/test has refused a call to AWS${service ? ` (${service})` : ""}, so that this test cannot use a real account. ${advice}, or put the address of your emulator into .env.test as AWS_ENDPOINT_URL.`;
 }

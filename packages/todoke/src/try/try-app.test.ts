@@ -238,6 +238,24 @@ describe("a failure fails the test with its cause", () => {
     },
   );
 
+  test("after a caught error, the next call retries the load and the handler", async () => {
+    const [load, handle] = [vi.fn(async () => {}), vi.fn(async () => {})];
+    for (const mock of [load, handle]) mock.mockRejectedValueOnce(cause);
+    const loads = defineEvent({ ...stepShape, load, notify: () => ({ body: {} }) });
+    await tryApp({ events: [loads], subscribers: [subscribe(handle)] }, { now }, async (app) => {
+      await expect(app.send(loads, { id: "a", gaps: [] })).rejects.toMatchObject({ cause });
+      await expect(app.advanceTo(timeIn(DAY))).rejects.toThrow("The subscriber mail fails");
+      await app.advanceTo(timeIn(DAY));
+      expect(log(app)).toEqual(["a/0 recorded 2"]);
+    });
+    expect(handle).toHaveBeenCalledTimes(2);
+  });
+
+  test("a call that is not awaited", async () => {
+    const trial = tryApp({ events }, { now }, (app) => void app.send(noted, { id: "n" }));
+    await expect(trial).rejects.toThrow("Await app.send");
+  });
+
   test("an event of a route that the test has not waited for", async () => {
     const trial = tryApp({ events: [counted] }, { now }, () => send(noted, { id: "n" }));
     await expect(trial).rejects.toMatchObject({ reason: "unknown_type" });

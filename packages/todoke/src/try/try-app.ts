@@ -2,6 +2,7 @@
 // stands in for the queues, the topic, the sweeper and the clock.
 import { types } from "node:util";
 import type { OrInCall } from "@todoke/core/base/in-call";
+import { asObject } from "@todoke/core/base/object";
 import { isoTime } from "@todoke/core/base/time";
 import { createRegistry } from "@todoke/core/definition/event";
 import { trackTrials } from "@todoke/core/hooks/current-trial";
@@ -43,7 +44,7 @@ export interface RunningApp {
    * Moves the clock to this time. On the way, it runs each timer, delayed event and retry at its own time.
    *
    * @throws EventRefused if an event would become a dead letter, and an Error if `load` or a
-   * subscriber fails. The clock then stays at that time.
+   * subscriber fails. The clock then stays at that time, and what has failed is retried by a later call.
    */
   advanceTo(time: Date): Promise<void>;
   /** All DynamoDB rows, as in the result of `tryEvent`. */
@@ -84,6 +85,8 @@ export async function tryApp<Result, Use extends string = "call">(
     throw new TypeError("Call tryApp(app, options, test). If you need no options, pass {}.");
   const { subscribers = [], ...consumer } = app;
   checkConsumerOptions("tryApp", consumer, { subscribers: true });
+  if ("subscribers" in asObject(options))
+    throw new TypeError("Pass subscribers in the first argument of tryApp, beside events.");
   assertSetupOptions("tryApp", options, TRY_OPTIONS);
   if (!Array.isArray(subscribers))
     throw new TypeError("The option subscribers must be a list of results of createSubscriber.");
@@ -147,6 +150,10 @@ export async function tryApp<Result, Use extends string = "call">(
         () => queue,
         () => test(runningApp),
       );
+      if (calls.hasUnfinished())
+        throw new Error(
+          "The test has ended before a call of the app. Await app.send and app.advanceTo.",
+        );
       await calls.run(agenda.now);
       const waitError = findWaitError();
       if (waitError) throw waitError;
@@ -166,26 +173,28 @@ export async function tryApp<Result, Use extends string = "call">(
 function createCalls(agenda: Agenda) {
   let last: Promise<unknown> = Promise.resolve();
   let hasEnded = false;
-  let isRunning = false;
-  const isInside = () => isRunning && runningAgendas.getStore() === agenda;
+  let unfinished = 0;
+  const isInside = () => unfinished > 0 && runningAgendas.getStore() === agenda;
   return {
     /** The caller is code of the app, or a mock that it has called. */
     isInside,
+    hasUnfinished: () => unfinished > 0,
     /** @param start is called when it is this call's turn, and returns the time to run until */
     async run(start: () => number): Promise<void> {
       if (hasEnded)
         throw new Error("tryApp has ended. Await each call of the app inside your test.");
       if (isInside()) throw new Error("The clock cannot move while a handler runs.");
-      const call = last.then(async () => {
-        isRunning = true;
-        try {
-          await runningAgendas.run(agenda, () => agenda.runUntil(start()));
-        } finally {
-          isRunning = false;
-        }
-      });
-      last = call.catch(() => undefined);
-      await call;
+      const earlier = last;
+      const { promise, resolve } = Promise.withResolvers<void>();
+      last = promise;
+      unfinished += 1;
+      try {
+        await earlier;
+        await runningAgendas.run(agenda, () => agenda.runUntil(start()));
+      } finally {
+        unfinished -= 1;
+        resolve();
+      }
     },
     async end(): Promise<void> {
       hasEnded = true;

@@ -42,7 +42,6 @@ export function Timers(): JSX.Element {
           />
           <TextField
             label={t().timers.type}
-            options={[...new Set(list().items.map(({ event_type }) => event_type))]}
             value={filter().type ?? ""}
             onChange={change("type")}
           />

@@ -109,17 +109,31 @@ interface PanelProps {
   readonly sandbox: Sandbox;
 }
 
-const MAX_EVENTS = 1_000;
+/** A field for a whole number from 1 to `max`. */
+function createCountField(initial: number, max: number) {
+  const [text, setText] = createSignal(String(initial));
+  const count = () => Number(text());
+  const isRight = () => Number.isInteger(count()) && count() >= 1 && count() <= max;
+  const wrong = () => (isRight() ? undefined : t().sandbox.outOfRange(number(max)));
+  const Field = (props: { label: string }) => (
+    <TextField
+      label={props.label}
+      type="number"
+      most={max}
+      wrong={wrong()}
+      value={text()}
+      onInput={setText}
+    />
+  );
+  return { count, wrong, Field };
+}
 
 function SendPanel(props: PanelProps): JSX.Element {
   const words = () => t().sandbox.send;
   const { sender, run, change, refusal } = createPanelActions(() => words().title);
-  const [text, setText] = createSignal("10");
+  const { count, wrong, Field } = createCountField(10, 1_000);
   const [duplicate_share, setDuplicates] = createSignal(0.2);
   const [malformed_share, setMalformed] = createSignal(0);
-  const count = () => Number(text());
-  const isWrong = () => !Number.isInteger(count()) || count() < 1 || count() > MAX_EVENTS;
-  const wrong = () => (isWrong() ? words().wrong : undefined);
   function send(): void {
     const json = {
       count: count(),
@@ -133,14 +147,7 @@ function SendPanel(props: PanelProps): JSX.Element {
   }
   return (
     <Panel title={words().title}>
-      <TextField
-        label={words().count}
-        type="number"
-        most={MAX_EVENTS}
-        wrong={wrong()}
-        value={text()}
-        onInput={setText}
-      />
+      <Field label={words().count} />
       <Slider
         label={words().duplicates}
         hint={words().duplicatesHint}
@@ -321,8 +328,6 @@ function FaultsPanel(props: PanelProps): JSX.Element {
   );
 }
 
-const MAX_DAYS = 400;
-
 /** Passing through many timers takes several requests. @returns the text of the toast */
 async function moveClock({ seconds, mode }: ClockBody, { header }: IdempotencyHeader) {
   let [secondsLeft, rowsDeleted] = [seconds, 0];
@@ -345,24 +350,14 @@ function ClockPanel(props: PanelProps): JSX.Element {
   const ahead = () => props.sandbox.clock_ahead_seconds;
   const { sender, run, refusal } = createPanelActions(() => words().title);
   const [isJump, setJump] = createSignal(false);
-  const [text, setText] = createSignal("1");
-  const days = () => Number(text());
-  const isWrong = () => !Number.isInteger(days()) || days() < 1 || days() > MAX_DAYS;
-  const wrong = () => (isWrong() ? words().wrong : undefined);
+  const { count: days, wrong, Field } = createCountField(1, 400);
   function advance(seconds: number): void {
     const mode = isJump() ? "jump" : "pass";
     run((idempotency) => moveClock({ seconds, mode }, idempotency));
   }
   return (
     <Panel title={words().title} note={ahead() > 0 ? words().ahead(duration(ahead())) : undefined}>
-      <TextField
-        label={words().days}
-        type="number"
-        most={MAX_DAYS}
-        wrong={wrong()}
-        value={text()}
-        onInput={setText}
-      />
+      <Field label={words().days} />
       <div class="line">
         <Button busy={sender.isBusy()} refusal={refusal()} onPress={() => advance(120)}>
           {words().addMinutes}

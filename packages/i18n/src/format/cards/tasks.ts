@@ -36,7 +36,7 @@ function describeBrokenTimers(cause: Cause, { t, number, moment }: Format): Word
   const words = t().timers.broken;
   const common = {
     effect: words.effect(number(count), moment(deadline)),
-    button: t().overview.buttons.sweeper,
+    button: t().timers.title,
     href: `/sweeper?${new URLSearchParams({ type })}`,
   };
   if (reason === "ignored_by_name")
@@ -58,8 +58,11 @@ function describeBrokenTimers(cause: Cause, { t, number, moment }: Format): Word
 }
 
 export const taskCards = {
-  timers_broken: ({ cause, format, lastDeploy }: CardFacts): Wording => ({
+  timers_broken: ({ cause, overview, format, lastDeploy }: CardFacts): Wording => ({
     ...describeBrokenTimers(cause, format),
+    ...((cause.failed_at ?? "") < (overview.deployed_at ?? "") && {
+      advice: format.t().timers.broken.redeployed,
+    }),
     notes: [cause.reason, lastDeploy],
   }),
 

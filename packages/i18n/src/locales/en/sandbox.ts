@@ -5,6 +5,7 @@ export const words = {
     notHere: "This stage has no sandbox",
     notHereBody:
       "Only the local system has a sandbox. Run npm start, or npx todoke start in your app.",
+    outOfRange: (max: string) => `A whole number from 1 to ${max}`,
     recovery: {
       button: "Simulate a stuck notification",
       what: "Demo: SNS refuses one notification, and the sweeper republishes it.",
@@ -43,7 +44,6 @@ export const words = {
     send: {
       title: "Send events",
       count: "How many",
-      wrong: "A whole number from 1 to 1,000",
       duplicates: "Sent twice",
       duplicatesHint: "Simulates a producer's retry. Each event is still recorded once.",
       malformed: "Malformed",
@@ -88,7 +88,6 @@ export const words = {
       addMinutes: "+ 2 minutes",
       addDays: (days: string) => `+ ${of(days, "day")}`,
       days: "Days",
-      wrong: "A whole number from 1 to 400",
       jump: "Jump, as in an outage",
       jumpHint: "Nothing runs on the way. The timers that were due are sent together at the end.",
       hint: "The clock stops at each timer on the way, until its work is done. Inbox rows of sent events expire after 30 days by default. Their receipts stay.",

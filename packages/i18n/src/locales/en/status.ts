@@ -32,7 +32,6 @@ export const words = {
       nothingYet: "No events yet.",
       sentence: (cause: string) => `${cause}.`,
       act: "Action needed.",
-      actOn: (cause: string) => `Action needed. ${cause}.`,
       wait: "No action needed yet.",
       healthy: "No problems.",
     },

@@ -5,6 +5,7 @@ export const words: typeof english = {
     notHere: "サンドボックスはありません",
     notHereBody:
       "障害の発生や時計の操作は、ローカルのシステム（npm start、または npx todoke start）でのみ行えます。",
+    outOfRange: (max) => `1～${max} の整数を入力してください`,
     recovery: {
       button: "通知の滞留をシミュレート",
       what: "デモ：SNS が通知を 1 件拒否し、スイーパーが再送します。",
@@ -43,7 +44,6 @@ export const words: typeof english = {
     send: {
       title: "イベントを送る",
       count: "件数",
-      wrong: "1～1,000 の整数を入力してください",
       duplicates: "二重送信",
       duplicatesHint: "送信元の再試行を再現します。イベントは 1 回だけ記録されます。",
       malformed: "不正な形式",
@@ -88,7 +88,6 @@ export const words: typeof english = {
       addMinutes: "2 分進める",
       addDays: (days) => `${days} 日進める`,
       days: "日数",
-      wrong: "1 から 400 までの整数",
       jump: "障害時のように一気に進める",
       jumpHint:
         "途中では何も実行されません。予定日時を過ぎたタイマーは、最後にまとめて送信されます。",

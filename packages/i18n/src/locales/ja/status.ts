@@ -26,7 +26,6 @@ export const words: typeof english = {
       nothingYet: "まだイベントがありません。",
       sentence: (cause) => `${cause}。`,
       act: "対応が必要です。",
-      actOn: (cause) => `対応が必要です。${cause}。`,
       wait: "今のところ対応は不要です。",
       healthy: "問題はありません。",
     },

@@ -36,11 +36,12 @@ export const describeWaitingTimers = ({ timers_waiting }: c.Sweeper): c.Cause[] 
   timers_waiting ? [{ code: "timers_waiting", severity: "info", ...timers_waiting }] : [];
 
 export const describeBrokenTimers = ({ broken_timers = [] }: c.Sweeper): c.Cause[] =>
-  broken_timers.map(({ event_type, first_due_at, found_at, ...details }) => ({
+  broken_timers.map(({ event_type, first_due_at, found_at, checked_at, ...details }) => ({
     code: "timers_broken",
     severity: details.reason === "ignored_by_name" ? "info" : "warning",
     event_types: [event_type],
     since: found_at,
+    failed_at: checked_at,
     deadline: first_due_at,
     ...details,
   }));
