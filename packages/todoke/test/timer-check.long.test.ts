@@ -153,7 +153,7 @@ test("a schema that refuses waiting timers alerts within minutes, and a fix ends
   await deploy("loads");
   await minutes(6);
   expect(await readBroken()).toBeUndefined();
-  expect(alerts.slice(1)).toEqual([expect.stringContaining("Redrive the dead letters")]);
+  expect(alerts.slice(1)).toEqual([expect.stringContaining("This problem is over")]);
   expect(effects).toEqual([]);
 });
 

@@ -52,7 +52,6 @@ function describeBrokenTimers(cause: Cause, { t, number, moment }: Format): Word
     ...common,
     title: words.refused(type),
     advice: words.accept,
-    afterwards: words.redrive,
     errorHint: cause.error === undefined ? words.errorHint : undefined,
   };
 }
