@@ -124,7 +124,7 @@ const SECRETS = {
   "GET /sweeper/runs": "sns",
   "GET /sweeper/run-count": "",
   "GET /sweeper/timers": "",
-  "GET /search/timers": "",
+  "GET /search/timers?text=e": "",
   "GET /activity": "job",
 };
 
