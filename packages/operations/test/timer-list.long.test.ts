@@ -82,11 +82,11 @@ test.for(["cursor=nonsense", "limit=0", "event_id=a&id_prefix=a", "type="])(
 );
 
 test("each filter and page size lists its timers once, in the order of their times", async () => {
-  // Long ids fill DynamoDB's megabyte, so the partitions stop at different times.
+  // One partition gets most timers. Their long ids fill DynamoDB's megabyte, so its query stops early.
   const upTo = (max: number) => fc.noBias(fc.nat(max));
   const draws = await fc.sample(fc.tuple(upTo(19), upTo(29), upTo(40)), {
     seed: Number(process.env.TODOKE_TEST_SEED ?? 1),
-    numRuns: 5_000,
+    numRuns: 3_000,
   });
   const timers = draws.map(([id, type, days], index) => ({
     eventId: `${id === 0 ? "rare" : "usual"}/${index}/${"x".repeat(950)}`,
@@ -99,7 +99,10 @@ test("each filter and page size lists its timers once, in the order of their tim
   await putRows(
     world.direct,
     "ProcessedEvents",
-    timers.map((timer) => toTimerItem(timer, { event_id: "set", event_type: "set" })),
+    timers.map((timer, index) => ({
+      ...toTimerItem(timer, { event_id: "set", event_type: "set" }),
+      ...(index % 2 === 0 && { pending_shard: "timer-0" }),
+    })),
   );
   const queries = [
     { limit: "200" },
