@@ -26,6 +26,7 @@ export interface TimerFilter {
 }
 
 export interface TimerPage {
+  /** By time. Within a page, those of one time are sorted by id. */
   readonly timers: readonly WaitingTimer[];
   /** Undefined after the last page. With a filter, an earlier page can be empty. */
   readonly cursor: string | undefined;
@@ -85,7 +86,10 @@ export async function readTimerPage(
       return { partition, last: entries.findLast((entry) => passed.has(entry)) ?? last };
     return stop ? { partition, last: stop } : [];
   });
-  return { timers, cursor: rest.length > 0 ? encodeCursor(rest) : undefined };
+  return {
+    timers: timers.toSorted((a, b) => (a.dueAt + a.key < b.dueAt + b.key ? -1 : 1)),
+    cursor: rest.length > 0 ? encodeCursor(rest) : undefined,
+  };
 }
 
 /** @returns `stop` is where the query has stopped, if the partition can have more timers */
