@@ -291,7 +291,7 @@ const cases: Case[] = [
     path: "/sandbox/events",
     async open() {
       const page = await openSandbox();
-      await page.getByRole("spinbutton").fill("1");
+      await page.getByRole("spinbutton", { name: "How many" }).fill("1");
       return page;
     },
     submit: "Send 1 event",
