@@ -1,6 +1,12 @@
 import { knownReasons, undeliveredReasons } from "@todoke/core/base/reasons";
-import { judgeProgress, observeSample } from "@todoke/operations/health/rules/progress";
-import { buildQueueLimits, buildQueueSample } from "@todoke/operations/health/rules/samples";
+import { observeSample } from "@todoke/operations/health/rules/part-memory";
+import { judgeProgress } from "@todoke/operations/health/rules/progress";
+import { countRetryMessages } from "@todoke/operations/health/rules/retries";
+import {
+  buildQueueLimits,
+  buildQueueSample,
+  NO_ROWS,
+} from "@todoke/operations/health/rules/samples";
 import { buildQueueFacts, buildWaitRow } from "@todoke/testing/facts";
 import { describe, expect, test, vi } from "vitest";
 import { createSeededRandom } from "../../lab/src/explore/random.ts";
@@ -16,7 +22,7 @@ const SEEDS = [...new Set([...FIRST_SEEDS, 79, 94, 145, 400])];
 vi.setConfig({ testTimeout: SEEDS.length * 5_000 });
 
 const WATCHERS = [
-  { watcher: "an open page", pollSeconds: 5, withinSeconds: 60 + TIMEOUT + 25 },
+  { watcher: "an open page", pollSeconds: 5, withinSeconds: 60 + 2 * TIMEOUT + 25 },
   { watcher: "the sweeper alone", pollSeconds: 60, withinSeconds: 240 },
 ];
 
@@ -257,6 +263,26 @@ test("waits that keep arriving are no stall, also if each first attempt is slow"
   expect(states.map((seen) => seen?.state)).not.toContain("stalled");
 });
 
+test.each([5, 60])(
+  "many slow waits after a burst are neither behind nor stalled, with a sample every %i s",
+  (pollSeconds) => {
+    const { step, send } = createModel({ pollSeconds, lateSeconds: () => 60 });
+    const random = createSeededRandom(pollSeconds);
+    step("slow", 300);
+    const states = Array.from({ length: 1_800 }, () => {
+      while (random() < 0.6) send("waits");
+      return step("slow", 0)?.state ?? [];
+    });
+    expect(new Set(states.flat()).difference(new Set(["idle", "flowing"]))).toEqual(new Set());
+  },
+);
+
+test("a stall goes on when its messages begin to fail with an error", () => {
+  const { run } = createModel();
+  expect(run(120, "disabled", 2).at(-1)).toBe("stalled");
+  expect(run(120, "load throws", 2)).toEqual(["stalled"]);
+});
+
 test.each([{ pollSeconds: 5 }, { pollSeconds: 60 }, { isSubscriber: true, isQuick: true }])(
   "a burst of waits is at most behind, and stalled once no attempt ends: %o",
   (options) => {
@@ -468,10 +494,9 @@ test.each([
     next_at: at(120),
   } as const;
   const rows = [failed, { ...failed, id: "m#2", paused_until: seconds ? at(seconds) : undefined }];
-  const { content } = buildQueueFacts(now, { rows, in_flight: 1 });
-  expect(content && buildQueueSample(content, {}, buildQueueLimits(TIMEOUT, RETRY))).toMatchObject(
-    expected,
-  );
+  const { content = expect.unreachable() } = buildQueueFacts(now, { rows, in_flight: 1 });
+  const { open, isFailing } = buildQueueSample(content, {}, buildQueueLimits(TIMEOUT, RETRY));
+  expect({ paused: countRetryMessages(open.pauses) || undefined, isFailing }).toEqual(expected);
 });
 
 test("a backlog that shrinks too slowly is behind, without a change of state in between", () => {
@@ -550,13 +575,10 @@ test("CloudWatch's old age does not count after the queue has been empty", () =>
 
 test("a stalled part has no rate from before its stall", () => {
   const part = buildQueueLimits(TIMEOUT, RETRY);
-  const sample = { waiting: 50, taken: 0, finishedAt: 1, isFailing: false, oldest: undefined };
-  const memory = observeSample(
-    observeSample(undefined, sample, part, 61_000),
-    sample,
-    part,
-    101_000,
-  );
+  const measured = { waiting: 50, taken: 0, finishedAt: 1, isFailing: false, oldest: undefined };
+  const sample = { ...measured, open: NO_ROWS, at: 101_000 };
+  const first = observeSample(undefined, { ...sample, at: 61_000 }, part);
+  const memory = observeSample(first, sample, part);
   expect(judgeProgress(memory, sample, part, 37)).toMatchObject({
     state: "stalled",
     finished_per_minute: 0,

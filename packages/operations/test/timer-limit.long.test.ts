@@ -310,3 +310,19 @@ test("timers move on while only bad events arrive", () => {
   }).flat();
   expect(maxLag(runs)).toBeLessThanOrEqual(3 * MINUTE);
 });
+
+test("timers move on while only waits arrive, and some are always in their first attempt", () => {
+  const { pass, send } = createSweptModel();
+  const runs = Array.from({ length: 20 * MINUTE }, () => {
+    send("waits");
+    return pass(1, "slow");
+  }).flat();
+  expect(maxLag(runs)).toBeLessThanOrEqual(2 * MINUTE);
+});
+
+test("a crash holds timers back one run before the overview can prove the stall", () => {
+  const { pass } = createSweptModel();
+  pass(5 * MINUTE + 20, "healthy", perSecond(1));
+  const reasons = pass(2 * MINUTE, "exits", perSecond(1)).map(({ reason }) => reason);
+  expect(reasons).toEqual(["consumer_behind", "consumer_failing"]);
+});

@@ -2,8 +2,8 @@
 // The rules need it to tell how long work has waited without progress.
 import { saveLatestSamples } from "@todoke/core/ops/samples";
 import type { OperationsContext } from "../base/context.ts";
+import type { PartMemory } from "./rules/part-memory.ts";
 import type { Memory } from "./rules/parts.ts";
-import type { PartMemory } from "./rules/progress.ts";
 
 /** A part's memory is dropped at this age, because it could have missed some progress. */
 const MEMORY_MILLISECONDS = 5 * 60_000;

@@ -5,8 +5,8 @@
 import type * as c from "../../contract.ts";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";
 import type { Facts } from "../facts.ts";
+import type { PartMemory } from "./part-memory.ts";
 import { type JudgedQueue, judgeQueue, type Memory } from "./parts.ts";
-import type { PartMemory } from "./progress.ts";
 import { addToTally, type Tally } from "./rates.ts";
 
 /** What the function itself has reported. */

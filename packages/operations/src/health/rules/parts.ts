@@ -5,15 +5,9 @@ import type { QueueFacts } from "../../retrying/queue-facts.ts";
 import type { RetryRow } from "../../retrying/rows.ts";
 import type { Facts } from "../facts.ts";
 import type { Outages } from "./outages.ts";
-import {
-  computeAttemptLimit,
-  judgeProgress,
-  type Limits,
-  observeSample,
-  type PartMemory,
-  type Sample,
-} from "./progress.ts";
-import { buildQueueLimits, buildQueueSample } from "./samples.ts";
+import { observeSample, type PartMemory } from "./part-memory.ts";
+import { judgeProgress } from "./progress.ts";
+import { buildQueueLimits, buildQueueSample, NO_ROWS, type Sample } from "./samples.ts";
 import { summarizeRecentWork } from "./traffic.ts";
 
 /**
@@ -81,8 +75,11 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
     finished: subscriber && report?.finished,
     mayBeSilent: report === undefined && rows.length === 0,
   };
-  const memory = observeSample(before[key], sample, partLimits, content.readAt, perMinute);
-  const progress = judgeProgress(memory, sample, partLimits, perMinute);
+  const memory = observeSample(before[key], sample, partLimits, perMinute);
+  const progress = {
+    ...judgeProgress(memory, sample, partLimits, perMinute),
+    retrying: content.retries.isUnread ? undefined : rows.length,
+  };
   // `resentAt` ends with the subscriber's next report of progress. But reports are throttled, so
   // its last one can be missing. `resentAt` therefore also ends after the time of one retry. By
   // then, the subscriber's errors or a stall say more.
@@ -96,30 +93,14 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
     readAt: content.readAt,
     resentAt,
   };
-  const { source, readAt } = content.retries;
-  if (source !== "snapshot") return { ...judged, memory };
-  // The retry rows are from the sweeper's snapshot. It lacks the newest events that wait on
-  // purpose, so their messages count as backlog. That must not enter the memory. It could later
-  // look like the start of a stall. Or it could hide a stall, because the rule ignores work that
-  // stayed behind while other work was finished.
-  return { ...judged, needsAllRetries: mayBeStalling(memory, sample, partLimits, readAt) };
-}
-
-/**
- * Whether work waits without recent progress, and the sweeper had not yet seen a stall at
- * `snapshotAt`. Stuck work becomes a stall after the time limit of one attempt.
- */
-function mayBeStalling(
-  { at, waiting, finishedAt, stuckSince = Infinity }: PartMemory,
-  { paused = 0, failedEarlier = 0, isFailing }: Sample,
-  partLimits: Limits,
-  snapshotAt: number,
-): boolean {
-  const attemptMilliseconds = computeAttemptLimit(partLimits);
-  // More work waits than pauses and known failures explain.
-  const hasWork = waiting - paused > Math.max(failedEarlier, isFailing ? 1 : 0);
-  const isQuiet = at - finishedAt > Math.min(QUIET_MILLISECONDS, attemptMilliseconds);
-  return hasWork && isQuiet && snapshotAt < stuckSince + attemptMilliseconds;
+  if (content.retries.source !== "snapshot") return { ...judged, memory };
+  // The sweeper's snapshot lacks the newest waits, so their messages count as backlog. That must not
+  // enter the memory, where they would count as overtaken and could hide a later stall.
+  const mayBeStalling =
+    memory.stuck !== undefined &&
+    progress.state !== "stalled" &&
+    content.readAt - memory.finishedAt > QUIET_MILLISECONDS;
+  return { ...judged, needsAllRetries: mayBeStalling };
 }
 
 /**
@@ -136,10 +117,12 @@ export function judgePublishing(
   const isRefused = outages.some(({ source }) => source === "sns");
   const oldestAt = Date.parse(oldest_at ?? "");
   const sample = {
+    at: now,
     waiting: pending.count,
     taken: pending.count - stale.count,
     finishedAt: lastSentAt === undefined ? undefined : Date.parse(lastSentAt),
     isFailing: isRefused || last_error !== undefined,
+    open: NO_ROWS,
     oldest: oldestAt ? { at: oldestAt, ageSeconds: (now - oldestAt) / 1_000 } : undefined,
   };
   // If the consumer has not even tried to publish an event, the next run of the sweeper publishes
@@ -149,10 +132,9 @@ export function judgePublishing(
   const partLimits = {
     timeoutSeconds: isRefused ? limits.consumerTimeoutSeconds : nextSweepSeconds,
     behindSeconds: limits.pendingBehindSeconds,
-    batchSize: limits.batchSize,
     lateSeconds: 0,
   };
   const { sent } = summarizeRecentWork(facts).perMinute;
-  const memory = observeSample(before.publishing, sample, partLimits, now, sent);
+  const memory = observeSample(before.publishing, sample, partLimits, sent);
   return { key: "publishing", progress: judgeProgress(memory, sample, partLimits, sent), memory };
 }

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
-import { judgeProgress, observeSample, type PartMemory } from "./progress.ts";
+import { observeSample, type PartMemory } from "./part-memory.ts";
+import { judgeProgress } from "./progress.ts";
 import { toRatePerMinute } from "./rates.ts";
-import { buildQueueLimits } from "./samples.ts";
+import { buildQueueLimits, NO_ROWS } from "./samples.ts";
 
 const START = 1_800_000_000;
 const part = buildQueueLimits(30, 200);
@@ -20,6 +21,8 @@ function ratesAt(sent: readonly number[], samples: readonly number[]) {
     const done = sent.filter((at) => at <= second);
     const finishedAt = (START + (done.at(-1) ?? -START)) * 1_000;
     const sample = {
+      at: now,
+      open: NO_ROWS,
       waiting: 0,
       taken: 0,
       isFailing: false,
@@ -27,7 +30,7 @@ function ratesAt(sent: readonly number[], samples: readonly number[]) {
       finished: done.length,
       finishedAt,
     };
-    memory = observeSample(memory, sample, part, now);
+    memory = observeSample(memory, sample, part);
     const counted = done.filter((at) => at >= second - (second % 60) - 60).length;
     return [
       Math.ceil(toRatePerMinute(counted, now)),

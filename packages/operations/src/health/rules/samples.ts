@@ -1,177 +1,167 @@
-// Builds the sample that the rule in progress.ts needs about a queue and the function that reads
-// it. Messages are "held" if they wait on purpose, are in a pause of `RetryAfter`, or are behind
-// such a message in their FIFO group.
-//
-// SQS gives only counts. The retry rows (`rows`) say why messages wait, but a message gets its row
-// only after its first attempt. So the number of the newest waits is guessed.
-//
-// `buildQueueSample` sorts the rows into waits, current pauses and failures. `countHeld` then turns
-// the held rows into a number of messages, with that guess. `Sample` in progress.ts explains each
-// field of the result.
-import { behindSeconds, limits } from "@todoke/core/base/limits";
+// A sample is what is measured about one part of the pipeline at one moment: how much work it has,
+// how old that work is, when it last finished some, and which of it has a retry row. Times are
+// epoch milliseconds.
+import { behindSeconds } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { hasAskedForPause } from "@todoke/core/retrying/rows";
+import type { OldestMessage } from "../../base/context.ts";
 import type { QueueContent } from "../../retrying/queue-facts.ts";
-import type { Retries, RetryRow } from "../../retrying/rows.ts";
-import { computeAttemptLimit, type Limits, type Sample } from "./progress.ts";
+import type { RetryRow } from "../../retrying/rows.ts";
 import {
   countRetryMessages,
+  type FailedRetry,
   isGrantedDelay,
-  isOverdue,
   selectFailedRows,
   selectWaitingRows,
-  summarizeFailures,
   withTheirGroups,
 } from "./retries.ts";
+
+export interface Count {
+  readonly at: number;
+  /** All unfinished work, without the messages that their producer has delayed. */
+  readonly waiting: number;
+  /** How much of `waiting` is being processed, or is hidden until its retry. */
+  readonly taken: number;
+}
+
+export interface Sample extends Count {
+  readonly oldest: OldestMessage | undefined;
+  /** When work was last finished, if that is known. */
+  readonly finishedAt: number | undefined;
+  /** A count of finished work that only grows. Without it, the caller knows the rate. */
+  readonly finished?: number | undefined;
+  /** Some work has failed, and is retried. A pause does not count. */
+  readonly isFailing: boolean;
+  readonly open: OpenRows;
+  /** `oldest` may be a message that waits on purpose, so its age says nothing about the backlog. */
+  readonly isAgeOfWait?: boolean;
+  /** The function has stored no report and no row, so it may be one that never reports progress. */
+  readonly mayBeSilent?: boolean;
+}
+
+/** The retry rows of a queue. A message gets its row at the end of its first attempt. */
+export interface OpenRows {
+  readonly all: readonly RetryRow[];
+  /** The events that wait on purpose, such as with `NotYet` or a long delay of `RetryAfter`. */
+  readonly waits: readonly RetryRow[];
+  /** The other events for which `RetryAfter` has asked for a pause that is not over. */
+  readonly pauses: readonly RetryRow[];
+  readonly failures: readonly FailedRetry[];
+  /** Set if the rows come from a cache or a snapshot, and so lack the attempts after this time. */
+  readonly cachedAt?: number | undefined;
+  /** Set if there are too many rows to read. Each one that was read stands for so many messages. */
+  readonly messagesPerRow?: number | undefined;
+  /** The function has reported a wait or a pause within its timeout, so it is running. */
+  readonly isAnswering?: boolean;
+  /** The function has just been late for a FIFO group that nothing held back. */
+  readonly isLateForOtherGroups?: boolean;
+}
+
+export const NO_ROWS: OpenRows = { all: [], waits: [], pauses: [], failures: [] };
+
+export interface Limits {
+  /** The longest time that a working part needs to finish something. */
+  readonly timeoutSeconds: number;
+  /** The threshold of the part's alarm. */
+  readonly behindSeconds: number;
+  /** How old the part's counts can be. */
+  readonly lateSeconds: number;
+}
 
 export const buildQueueLimits = (timeoutSeconds: number, retrySeconds: number): Limits => ({
   timeoutSeconds,
   behindSeconds: behindSeconds(retrySeconds),
-  batchSize: limits.batchSize,
   // https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_GetQueueAttributes.html
   lateSeconds: 60,
 });
 
-/**
- * From this receive on, a standard queue no longer counts a message for the age of its oldest
- * message.
- */
-const AGELESS_RECEIVES = 3;
-/** About as long as a first attempt takes. */
-const ATTEMPT_MILLISECONDS = 10_000;
-/** Waits are guessed for this long after a read at most, because a guess can hide a stall. */
-const GUESS_MILLISECONDS = 24_000;
+/** For the time between a message's arrival and the invocation, and for the report. */
+const SLACK_MILLISECONDS = 3_000;
+
+/** After this many milliseconds, an attempt has ended and is reported. */
+export const computeAttemptLimit = ({ timeoutSeconds }: Limits): number =>
+  timeoutSeconds * 1_000 + SLACK_MILLISECONDS;
 
 export function buildQueueSample(
   queue: QueueContent,
   report: ProgressColumns,
   partLimits: Limits,
 ): Sample {
-  const { delayed, in_flight, retries, readAt: now } = queue;
-  const { rows } = retries;
-  const visible = queue.waiting - delayed;
-  // The function "is answering" if it has reported a wait or a pause within the longest time that
-  // an attempt takes. The rows can come from a cache, and then lack the attempts since their read.
-  // So that time is counted back from the read.
-  const knownUntil = Math.max(retries.readAt, now - GUESS_MILLISECONDS);
-  const recentSince = isoTime(knownUntil - computeAttemptLimit(partLimits));
-  const waits = selectWaitingRows(rows);
-  const pauseRequests = rows.filter(hasAskedForPause);
-  const isAnswering = [...waits, ...pauseRequests].some(({ last_at }) => last_at > recentSince);
-  // A pause is current until its next attempt must have ended. While the function works through its
-  // queue, that attempt can also start late, so then every pause counts.
-  const currentPauses = pauseRequests.filter(
-    ({ next_at }) => next_at > recentSince || (isAnswering && visible > 0),
-  );
-  const held = new Set([...waits, ...withTheirGroups(currentPauses, rows)]);
-  // A pause that has ended without another attempt does not show that the function runs.
-  const failures = selectFailedRows(rows).filter((row) => !held.has(row) && !hasAskedForPause(row));
-  // A granted delay counts as a wait, so it is no backlog.
-  const onPurpose = new Set([...waits, ...currentPauses.filter(isGrantedDelay)]);
-  const otherFailures = selectFailedRows(rows).filter((row) => !onPurpose.has(row));
-  const heldByWaits = countHeld([...onPurpose], otherFailures, queue, report, partLimits);
-  const heldInTotal = countHeld([...held], failures, queue, report, partLimits);
-  // CloudWatch's age of the oldest message may be that of a wait, unless SQS leaves the wait out.
-  const isWaitInQueueAge = [...onPurpose].some(
-    ({ attempts, first_at }) =>
-      attempts < AGELESS_RECEIVES && now - Date.parse(first_at) > ATTEMPT_MILLISECONDS,
-  );
-  const overdue = selectFailedRows(rows).filter((row) =>
-    isOverdue(row, partLimits.behindSeconds, now),
-  );
-  const finishedAt = isoTime(report.finished_at ?? 0);
-  const failuresSinceProgress = failures.filter(({ failing_since }) => failing_since > finishedAt);
+  const open = sortRows(queue, report, partLimits);
   return {
-    // Delayed messages do not count, because the producer has asked for the delay.
-    waiting: visible + in_flight,
-    onPurpose: heldByWaits.messages,
-    paused:
-      pauseRequests.length > 0
-        ? Math.max(0, heldInTotal.messages - heldByWaits.messages)
-        : undefined,
-    guessed: heldInTotal.guessed,
-    countFirstAttempts: (at) => {
-      const [from, until] = [isoTime(at), isoTime(at + computeAttemptLimit(partLimits))];
-      const gotRowInTime = [...held].filter(({ first_at }) => first_at > from && first_at <= until);
-      return countRetryMessages(gotRowInTime.filter(({ sent_at = from }) => sent_at <= from));
-    },
-    // If waits or pauses hold FIFO groups back, the visible messages are already counted as held.
-    // Leaving them out a second time would hide those in flight.
-    isAnswering: isAnswering && !heldInTotal.holdsGroup,
-    taken: in_flight,
-    retrying: queue.retries.isUnread ? undefined : rows.length,
-    finishedAt: report.finished_at,
-    isFailing: failures.length > 0,
-    failedEarlier: countRetryMessages(failures) - countRetryMessages(failuresSinceProgress),
-    failingSince:
-      countRetryMessages(failuresSinceProgress) > 1
-        ? Date.parse(summarizeFailures(failuresSinceProgress).since)
-        : undefined,
-    overdueSince: overdue.length > 0 ? Date.parse(summarizeFailures(overdue).since) : undefined,
+    at: queue.readAt,
+    waiting: queue.waiting - queue.delayed + queue.in_flight,
+    taken: queue.in_flight,
     oldest: queue.oldest,
-    isAgeOfWait: delayed > 0 || heldByWaits.holdsGroup || isWaitInQueueAge,
+    finishedAt: report.finished_at,
+    isFailing: open.failures.length > 0,
+    open,
+    isAgeOfWait:
+      queue.delayed > 0 ||
+      holdsGroup(open.waits, open) ||
+      open.waits.some((row) => isInQueueAge(row, queue.readAt)),
+  };
+}
+
+function sortRows(queue: QueueContent, report: ProgressColumns, partLimits: Limits): OpenRows {
+  const { rows, readAt, source, isCapped } = queue.retries;
+  const attemptStart = isoTime(readAt - computeAttemptLimit(partLimits));
+  const waiting = selectWaitingRows(rows);
+  const paused = rows.filter(hasAskedForPause);
+  const isAnswering = [...waiting, ...paused].some(({ last_at }) => last_at > attemptStart);
+  // A pause is over when its next attempt must have ended. But while the function works through a
+  // queue, that attempt can begin at any time.
+  const isBusy = isAnswering && queue.waiting > queue.delayed;
+  const stillPaused = paused.filter(({ next_at }) => next_at > attemptStart || isBusy);
+  const waits = new Set([...waiting, ...stillPaused.filter(isGrantedDelay)]);
+  const pauses = new Set(withTheirGroups(stillPaused, rows)).difference(waits);
+  return {
+    all: rows,
+    waits: [...waits],
+    pauses: [...pauses],
+    failures: selectFailedRows(rows).filter((row) => !pauses.has(row) && !hasAskedForPause(row)),
+    cachedAt: source === "table" ? undefined : readAt,
+    messagesPerRow: isCapped ? queue.in_flight / Math.max(1, countRetryMessages(rows)) : undefined,
+    isAnswering,
+    isLateForOtherGroups: queue.readAt - (report.late_at ?? 0) <= partLimits.lateSeconds * 1_000,
   };
 }
 
 /**
- * How many messages these rows stand for, with those that have no row.
- *
- * @param held the rows of waits, or of waits and pauses
- * @param failures rows that are known to be neither
+ * A standard queue leaves a message out of its age from the third receive on. Quick retries reach
+ * that within seconds, so only a wait that has not done so can be the oldest message.
  */
-export function countHeld(
-  held: readonly RetryRow[],
-  failures: readonly RetryRow[],
-  { waiting, delayed, in_flight, retries, readAt: now }: QueueContent,
-  report: ProgressColumns,
-  { lateSeconds, timeoutSeconds }: Limits,
-): { messages: number; guessed: number; holdsGroup: boolean } {
-  const visible = waiting - delayed;
-  // SQS does not say which visible messages are behind a wait in their group. All are taken to be,
-  // unless the function has just been late for another group.
-  const holdsGroup =
-    held.some((row) => row.message_group_id !== undefined) &&
-    now - (report.late_at ?? 0) > lateSeconds * 1_000;
-  const { known, begun } = countWaits(held, retries, in_flight, timeoutSeconds, now);
-  // A message that is known to fail is no new wait, and a large guess would hide a few failures. So
-  // with failures, the guess is limited to the messages without a row.
-  const withoutRow = visible + in_flight - known - countRetryMessages(failures);
-  const guessed = failures.length > 0 ? Math.min(begun, Math.max(0, withoutRow)) : begun;
-  return { messages: known + guessed + (holdsGroup ? visible : 0), guessed, holdsGroup };
-}
+const isInQueueAge = ({ attempts, first_at }: RetryRow, now: number): boolean =>
+  attempts < 3 && now - Date.parse(first_at) > 10_000;
 
 /**
- * How many of the messages in flight wait like these rows. If `isCapped`, the rows are only a
- * random sample, and their share of waits is applied to all messages in flight.
- *
- * @returns `known` for the messages that have a row, and `begun` as a guess for those that have
- * none yet
+ * SQS does not say to which FIFO group a visible message belongs. So if these rows hold a group
+ * back, all visible messages count as behind them, unless other groups are known to be late.
  */
-function countWaits(
-  waits: readonly RetryRow[],
-  { rows, isCapped, readAt }: Retries,
-  inFlight: number,
-  timeoutSeconds: number,
-  now: number,
-): { known: number; begun: number } {
-  if (isCapped)
-    return { known: Math.round((inFlight * waits.length) / Math.max(1, rows.length)), begun: 0 };
-  const attemptMilliseconds = Math.min(timeoutSeconds * 1_000, measureFirstAttempt(waits));
-  // If waits keep arriving, some have no row in `rows`, and would look like a stall: those that
-  // began after the read, and those in their first attempt. We take their number from an equally
-  // long time before the read. The attempt counts twice, because waits do not arrive evenly.
-  const sinceRead = Math.min(now - readAt, GUESS_MILLISECONDS);
-  const from = isoTime(readAt - sinceRead - ATTEMPT_MILLISECONDS - 2 * attemptMilliseconds);
-  const begun = waits.filter(({ first_at }) => first_at > from);
-  return { known: countRetryMessages(waits), begun: countRetryMessages(begun) };
+const holdsGroup = (rows: readonly RetryRow[], open: Pick<OpenRows, "isLateForOtherGroups">) =>
+  !open.isLateForOtherGroups && rows.some((row) => row.message_group_id !== undefined);
+
+/**
+ * How many messages of a count are neither those of these rows, nor behind them in a FIFO group.
+ * The count can be older than the rows.
+ */
+export function countBesides(
+  rows: readonly RetryRow[],
+  count: Count,
+  open: Pick<OpenRows, "messagesPerRow" | "isLateForOtherGroups">,
+): number {
+  const time = isoTime(count.at);
+  // A move of the local clock also moves `sent_at`, which can then be the later one.
+  const counted = rows.filter(
+    ({ sent_at = time, first_at }) => sent_at <= time || first_at <= time,
+  );
+  const explained = Math.round(countRetryMessages(counted) * (open.messagesPerRow ?? 1));
+  return Math.max(0, (holdsGroup(rows, open) ? count.taken : count.waiting) - explained);
 }
 
-/** How many milliseconds the newest wait took to get its row. */
-function measureFirstAttempt(waits: readonly RetryRow[]): number {
-  if (waits.length === 0) return 0;
-  const { first_at, sent_at = first_at } = waits.reduce((a, b) =>
-    a.first_at > b.first_at ? a : b,
-  );
-  return Math.max(0, Date.parse(first_at) - Date.parse(sent_at));
+/** How many messages have become waits within the last timeout. About as many have no row yet. */
+export function countNewWaits({ at, open }: Sample, partLimits: Limits): number {
+  const from = isoTime((open.cachedAt ?? at) - computeAttemptLimit(partLimits));
+  return countRetryMessages(open.waits.filter(({ first_at }) => first_at > from));
 }
