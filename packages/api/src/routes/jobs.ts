@@ -2,7 +2,7 @@ import { OpenAPIHono, z } from "@hono/zod-openapi";
 import * as c from "@todoke/operations/contract";
 import { createJob, stopJob } from "@todoke/operations/jobs/jobs";
 import { previewJob } from "@todoke/operations/jobs/preview";
-import { countReplay } from "@todoke/operations/jobs/replay-selection";
+import { countReplay } from "@todoke/operations/jobs/replay-count";
 import { listJobs, listResultsOfJob } from "@todoke/operations/jobs/view";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";

@@ -4,8 +4,8 @@ import { queryRows } from "@todoke/core/dead-letters/queries";
 import { type DeadLetterRow, hasUnknownType } from "@todoke/core/dead-letters/row";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
-import { chooseEarlierTime } from "./replay-selection.ts";
-import { buildActionFilter, type DeadLetterRequest } from "./selection.ts";
+import { buildActionFilter, type DeadLetterRequest } from "./select-dead-letters.ts";
+import { findSelectionTime } from "./selection.ts";
 
 /** @returns undefined for events that were chosen by their ids */
 export async function describeSelection(
@@ -13,7 +13,7 @@ export async function describeSelection(
   createdAt: string,
   context: OperationsContext,
 ): Promise<c.JobSelection | undefined> {
-  const matched_at = chooseEarlierTime(createdAt, request.confirmed?.at);
+  const matched_at = findSelectionTime(request, createdAt);
   if ("letters" in request) return describeDeadLetters(request, matched_at, context);
   const { events } = request;
   if ("event_ids" in events && events.event_ids) return undefined;

@@ -12,14 +12,11 @@ import type { OperationsContext } from "../base/context.ts";
 import { readSubscriberItems } from "../base/subscriber-receipts.ts";
 import type { Subscription } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
-import { toEventName } from "./forecast.ts";
+import { type Former, toEventName } from "./forecast.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
 
 /** An undelivered notification can be sent after its inbox row has expired. */
 type RecordedEvent = Pick<c.Receipt, "event_id" | "event_type" | "recorded_at">;
-
-/** One event that one subscriber has handled. */
-export type Former = Omit<c.FormerSubscriber, "count">;
 
 /**
  * @param recipient the subscriber that gets the events, unless they go to all

@@ -13,7 +13,13 @@ import {
 } from "@todoke/core/ops/job-results";
 import type * as c from "../contract.ts";
 import { readJobOutcomes } from "./rows.ts";
-import { buildFilterAsSeen, type DeadLetterRequest, SCOPES, wasTakenBy } from "./selection.ts";
+import {
+  buildFilterAsSeen,
+  type DeadLetterRequest,
+  SCOPES,
+  wasTakenBy,
+} from "./select-dead-letters.ts";
+import { findSelectionTime } from "./selection.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
 // A selected dead letter can leave the selection before the job reaches it, usually because another
@@ -76,7 +82,8 @@ async function searchLists(
   worker: Worker,
 ): Promise<boolean> {
   const { job, context } = worker;
-  const { filter, wasSeen } = buildFilterAsSeen(request, conditions, job);
+  const at = findSelectionTime(request, job.created_at);
+  const { filter, wasSeen } = buildFilterAsSeen(request.action, conditions, at);
   const { kind, from, to } = filter;
   // Where an earlier step has stopped: the index in `STATUSES`, and the rows read from that list.
   let { list, read, cursor } = job.missed ?? { list: 0, read: 0 };

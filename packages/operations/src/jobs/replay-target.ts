@@ -1,9 +1,7 @@
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { readSubscriberReport } from "@todoke/core/ops/subscribers";
-import type { EventName } from "@todoke/core/subscriber/key";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
-import { createReceiptReader } from "../base/subscriber-receipts.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 
 /** The subscriber to whose queue a replay sends stored notifications. */
@@ -17,11 +15,6 @@ export interface Target {
   /** The last report of the subscriber's function, at the time when the target was looked up. */
   readonly report: ProgressColumns;
   readReport(): Promise<ProgressColumns>;
-  /**
-   * @param at epoch milliseconds
-   * @returns the ids of the events that the subscriber had handled by then
-   */
-  handledBy(at: number, events: readonly EventName[]): Promise<ReadonlySet<string>>;
 }
 
 /**
@@ -44,22 +37,5 @@ export async function findReplayTarget(name: string, context: OperationsContext)
     throw new ApiProblem("unavailable", { detail });
   }
   const readReport = async () => (await readSubscriberReport(endpoint, context)) ?? {};
-  const report = await readReport();
-  // Undefined if it is not certain where the subscriber's receipts are. Then no event counts as
-  // handled.
-  const readReceipts = createReceiptReader(report, inbox, context);
-  return {
-    name,
-    inbox,
-    queueUrl,
-    types,
-    report,
-    readReport,
-    async handledBy(at, events) {
-      const handled = ((await readReceipts?.(events)) ?? []).filter(({ receipts }) =>
-        receipts.every(({ done_at }) => Number(done_at?.N) <= at),
-      );
-      return new Set(handled.map(({ event }) => event.eventId));
-    },
-  };
+  return { name, inbox, queueUrl, types, report: await readReport(), readReport };
 }

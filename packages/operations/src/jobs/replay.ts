@@ -1,7 +1,8 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { sumCounts } from "@todoke/core/base/sum";
-import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { isoTime } from "@todoke/core/base/time";
+import type { InboxRow } from "@todoke/core/inbox/row";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { type OutgoingMessage, sendToQueue } from "@todoke/core/messages/queue";
 import { markResent } from "@todoke/core/messages/resent";
@@ -12,24 +13,24 @@ import {
   jobResultId,
 } from "@todoke/core/ops/job-results";
 import type { OperationsContext } from "../base/context.ts";
+import type { Subscription } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
 import { ENVELOPE_COLUMNS, toEnvelope } from "../events/envelope.ts";
 import { readRows } from "../events/events.ts";
+import type { Forecast, PageForecast } from "./forecast.ts";
+import { findFormerSubscribers } from "./former-subscribers.ts";
 import { createHandlerCheck, type HandlerDetail } from "./replay-handlers.ts";
+import type { Target } from "./replay-target.ts";
 import {
-  chooseEarlierTime,
-  countReplay,
-  createReplayJudge,
   findReplayObstacle,
-  type JudgeReceipts,
-  openSelectionByIds,
-  readReplayPage,
-  type SelectedEvent,
+  judgeReplay,
+  judgeRerun,
   type Skip,
-} from "./replay-selection.ts";
-import { findReplayTarget, type Target } from "./replay-target.ts";
-import { readRerunnable, reopenReceipts } from "./rerun.ts";
+  type Verdict,
+} from "./replay-verdicts.ts";
+import { reopenReceipts } from "./rerun.ts";
 import { getJobKind, type JobRow, readJobOutcomes } from "./rows.ts";
+import { findConfirmedCount, type Page, type PageEnd, workInBatches } from "./selection.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
 // A replay sends stored notifications straight to one subscriber's queue. It does not use the
@@ -43,7 +44,7 @@ export const isReplay = (request: c.JobBody): request is ReplayRequest =>
   request.action === "subscriber.replay" || request.action === "subscriber.rerun";
 
 interface Result {
-  readonly event: SelectedEvent;
+  readonly event: Verdict;
   readonly outcome: "sent" | "ignored" | "not_sent" | "not_found";
   readonly detail?: Skip | HandlerDetail | "refused" | undefined;
 }
@@ -51,64 +52,82 @@ interface Result {
 const RESULTS_PER_TRANSACTION = 50;
 
 /**
- * How many events a new replay selects, if one step can count them.
- *
- * @throws ApiProblem if it cannot send to the subscriber
+ * These forecasts need no warning about former subscribers. Each other one gets it, even if the job
+ * skips the event, because the admin will then repair it in another way.
  */
-export async function queryReplayTotal(
-  { subscriber, events, confirmed }: ReplayRequest,
-  timeLeft: TimeLeft,
+const NEED_NO_WARNING = ["handled", "filtered", "handler_gone"];
+
+export async function forecastReplay(
+  rows: readonly InboxRow[],
+  action: ReplayRequest["action"],
+  at: string,
+  target: Target,
+  subscriptions: readonly Subscription[],
   context: OperationsContext,
-): Promise<number | undefined> {
-  if (confirmed || events.event_ids) {
-    await findReplayTarget(subscriber, context);
-    return events.event_ids ? new Set(events.event_ids).size : confirmed?.count;
-  }
-  const { items, next_cursor } = await countReplay({ subscriber, ...events }, timeLeft, context);
-  const chosen = items.filter(({ event_type }) => events.event_types?.includes(event_type) ?? true);
-  return next_cursor === undefined ? sumCounts(chosen) : undefined;
+): Promise<PageForecast> {
+  const verdicts = await (action === "subscriber.rerun"
+    ? judgeRerun(rows, { handledBy: Date.parse(at) }, target, context)
+    : judgeReplay(rows, Infinity, target, context));
+  const forecasts = verdicts.map(({ eventType: event_type, skip, ifSent }): Forecast => {
+    if (skip === "erased" || skip === "no_notification" || skip === "pending")
+      return { event_type, job: skip, deliveries: [] };
+    const deliveries = [{ subscriber: target.name, forecast: skip ?? ifSent }];
+    return { event_type, job: skip ? "left_out" : "sent", deliveries };
+  });
+  const atRisk = rows.filter((_, index) =>
+    forecasts[index]?.deliveries.some(({ forecast }) => !NEED_NO_WARNING.includes(forecast)),
+  );
+  const former = await findFormerSubscribers(atRisk, target.name, subscriptions, context);
+  return { forecasts, former };
 }
 
 /**
- * Works through the selected events that have no result yet, oldest first. It sends before it stores
- * the results: after a crash in between, the subscriber gets up to ten copies. The subscriber skips
- * each copy that it has already handled.
+ * The job sends before it stores the results, so after a crash in between, the subscriber gets up
+ * to ten copies. It skips each copy that it has already handled.
  *
- * For each page of events, it first stores the results of those that are skipped. Then, for each
- * batch of the others, it loads the notifications, reopens the receipts in a rerun, sends, and
- * stores the results.
- *
- * @returns `running` if a later worker must continue the job
+ * @param at the time of the selection. A rerun reopens only the receipts that existed then.
+ * @returns a function that works on the events of a page which have no result yet
  */
-export async function replayEvents(
+export async function startReplay(
   request: ReplayRequest,
+  at: string,
+  target: Target,
   worker: Worker,
-): Promise<"running" | "done"> {
-  const { subscriber, events, confirmed } = request;
+): Promise<(page: Page<InboxRow>) => Promise<PageEnd>> {
   const { job, context, timeLeft } = worker;
-  const target = await findReplayTarget(subscriber, context);
   const isRerun = request.action === "subscriber.rerun";
-  const findTypesWithoutHandler = createHandlerCheck(target, worker);
-  const countedAt = chooseEarlierTime(job.created_at, confirmed?.at);
-  // A rerun reopens only the receipts that existed at that time.
-  const handledBy = Date.parse(countedAt);
+  const handledBy = Date.parse(at);
   const eventTypes = isRerun ? request.confirmed?.event_types : undefined;
-  const judge: JudgeReceipts = isRerun
-    ? (rows) => readRerunnable(rows, { jobId: job.id, handledBy, eventTypes }, target, context)
-    : // Not the current time: after a crash, an event that this job has sent would look skipped.
-      createReplayJudge(Date.parse(job.created_at), target);
-  const selection = { ...events, to: chooseEarlierTime(countedAt, events.to), countedAt, judge };
-  const readPageAt = events.event_ids
-    ? await openSelectionByIds(events.event_ids, judge, target, context)
-    : (from: string | undefined) => readReplayPage({ ...selection, from }, target, context);
-  const maxEntries = Math.min(limits.queueBatchEntries, Math.ceil(job.rate_per_second));
-  const maxEvents = (events.event_ids ? undefined : confirmed?.count) ?? Number.POSITIVE_INFINITY;
-  let eventsLeft = maxEvents - sumCounts(await readJobOutcomes(job, context));
-  for (let from = job.cursor ?? events.from; eventsLeft > 0; ) {
-    if (timeLeft() < STEP_MILLISECONDS) return "running";
-    const page = await readPageAt(from);
-    const unprocessed = (await findUnprocessed(page.events, worker)).slice(0, eventsLeft);
-    eventsLeft -= unprocessed.length;
+  const judge = (rows: readonly InboxRow[]) =>
+    isRerun
+      ? judgeRerun(rows, { jobId: job.id, handledBy, eventTypes }, target, context)
+      : // Not the current time: after a crash, an event that this job has sent would look skipped.
+        judgeReplay(rows, Date.parse(job.created_at), target, context);
+  const findTypesWithoutHandler = createHandlerCheck(target, worker);
+
+  async function send(batch: readonly Verdict[]): Promise<void> {
+    const messages = await loadMessages(batch, worker);
+    const ready = isRerun ? await reopenBatch(messages, handledBy, target, worker) : messages;
+    const { results, error } = await sendBatch(ready, target.queueUrl, worker);
+    // The subscriber skips a replayed notification if it has no handler for the type, so the result
+    // must say that. A reopened notification is never skipped: it becomes undelivered.
+    const sent = isRerun ? [] : results.filter(({ outcome }) => outcome === "sent");
+    const detailByType = await findTypesWithoutHandler(sent.map(({ event }) => event.eventType));
+    const withDetail = (result: Result): Result =>
+      result.outcome === "sent"
+        ? { ...result, detail: detailByType.get(result.event.eventType) }
+        : result;
+    await storeResults(results.map(withDetail), worker);
+    if (error !== undefined) throw new Error(error);
+  }
+
+  let room = findConfirmedCount(request) - sumCounts(await readJobOutcomes(job, context));
+  return async ({ rows }) => {
+    const unprocessed = (await findUnprocessed(await judge(rows), worker)).slice(
+      0,
+      Math.max(0, room),
+    );
+    room -= unprocessed.length;
     const skipped = unprocessed.flatMap((event): Result | [] =>
       event.skip ? { event, outcome: "ignored", detail: event.skip } : [],
     );
@@ -117,36 +136,15 @@ export async function replayEvents(
       await storeResults(results, worker);
     }
     const toSend = unprocessed.filter(({ skip }) => skip === undefined);
-    for (const batch of inBatches(toSend, { maxEntries })) {
-      if (!(await worker.pace(batch.length))) return "running";
-      const messages = await loadMessages(batch, worker);
-      const ready = isRerun ? await reopenBatch(messages, handledBy, target, worker) : messages;
-      const { results, error } = await sendBatch(ready, target.queueUrl, worker);
-      // The subscriber skips a replayed notification if it has no handler for the type, so the
-      // result must say that. A rerun needs no such check: a reopened notification is never
-      // skipped. Without a handler, it becomes undelivered.
-      const sent = isRerun ? [] : results.filter(({ outcome }) => outcome === "sent");
-      const missingHandlerByType = await findTypesWithoutHandler(
-        sent.map(({ event }) => event.eventType),
-      );
-      const withDetail = (result: Result): Result =>
-        result.outcome === "sent"
-          ? { ...result, detail: missingHandlerByType.get(result.event.eventType) }
-          : result;
-      await storeResults(results.map(withDetail), worker);
-      if (error !== undefined) throw new Error(error);
-    }
-    if (page.next === undefined) break;
-    from = page.next;
-    await worker.save({ cursor: from, progress_at: isoTime(context.clock()), error: "" });
-  }
-  return "done";
+    if (!(await workInBatches(toSend, send, worker))) return "running";
+    return room > 0 ? "next page" : "done";
+  };
 }
 
-const toResultId = ({ position }: SelectedEvent, { id, created_at }: JobRow): string =>
+const toResultId = ({ position }: Verdict, { id, created_at }: JobRow): string =>
   jobResultId(id, created_at, position);
 
-async function findUnprocessed(events: readonly SelectedEvent[], { job, context }: Worker) {
+async function findUnprocessed(events: readonly Verdict[], { job, context }: Worker) {
   const ids = events.map((event) => toResultId(event, job));
   const stored = await findJobResultIds(job.id, ids, context);
   return events.filter((event) => !stored.has(toResultId(event, job)));
@@ -156,7 +154,7 @@ async function findUnprocessed(events: readonly SelectedEvent[], { job, context 
 const isRefusal = (error: string): boolean =>
   /^(InvalidParameterValue|InvalidMessageContents)\b/.test(error);
 
-type Outgoing = OutgoingMessage & { readonly event: SelectedEvent };
+type Outgoing = OutgoingMessage & { readonly event: Verdict };
 
 /** Each event of a batch has a result already, or a message. */
 interface Batch {
@@ -164,7 +162,7 @@ interface Batch {
   readonly outgoing: readonly Outgoing[];
 }
 
-async function loadMessages(events: readonly SelectedEvent[], worker: Worker): Promise<Batch> {
+async function loadMessages(events: readonly Verdict[], worker: Worker): Promise<Batch> {
   const { context } = worker;
   // The notifications are read only now: a slow job must not send what was erased after it had read
   // the page.

@@ -1,59 +1,99 @@
+// A republish sends stored notifications to the topic, and so to all subscribers.
 import { isoTime } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import { saveJobResult } from "@todoke/core/ops/job-results";
 import { createAuditEntry } from "../activity/activity.ts";
+import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
+import type { Subscription } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
 import { republish } from "../events/actions.ts";
-import { listRows } from "../events/events.ts";
-import { wasCounted } from "./replay-selection.ts";
+import { MAY_RUN, type PageForecast, readSubscriberReactions, toEventName } from "./forecast.ts";
+import { findFormerSubscribers } from "./former-subscribers.ts";
+import { findReplayObstacle } from "./replay-verdicts.ts";
 import { mergeOutcomes, type ResultRow, readJobResults } from "./rows.ts";
+import type { EventPage } from "./select-events.ts";
+import { findConfirmedCount, type PageEnd } from "./selection.ts";
 import type { Worker } from "./worker.ts";
-
-type RepublishRequest = Extract<c.JobBody, { action: "event.republish" }>;
 
 /** After so many consecutive refusals by SNS, the rest is left to the next worker. */
 const MAX_REFUSALS = 5;
 
-/**
- * Runs the job `event.republish`: publishes on the topic each selected event that has no result
- * yet.
- *
- * @returns `running` if a later worker must continue the job
- */
-export async function republishEvents(
-  request: RepublishRequest,
+export async function forecastRepublish(
+  rows: readonly InboxRow[],
+  force: boolean,
+  subscriptions: readonly Subscription[],
+  context: OperationsContext,
+): Promise<PageForecast> {
+  const forecastJob = (row: InboxRow): c.JobForecast => {
+    const obstacle = findReplayObstacle(row);
+    if (obstacle === "pending") return "sent";
+    return obstacle ?? (force ? "sent" : "already_sent");
+  };
+  const published = rows.filter((row) => forecastJob(row) === "sent").map(toEventName);
+  const forecasters = await Promise.all(
+    subscriptions.map(async (subscription) => {
+      const { name: subscriber, subscriptionArn, types, isFilterDenied } = subscription;
+      const takes = (type: string) => types?.includes(type) ?? true;
+      const taken = published.filter(({ eventType }) => takes(eventType));
+      const reactionTo = await readSubscriberReactions(subscription, taken, context);
+      const forecastDelivery = (row: InboxRow): c.SubscriberForecast => {
+        // Until a subscription is confirmed, SNS gives it no ARN.
+        if (!subscriptionArn.startsWith("arn:")) return "unconfirmed";
+        if (!takes(row.event_type ?? "")) return "filtered";
+        const reaction = reactionTo(toEventName(row));
+        if (reaction === "handled" || reaction === "no_handler") return reaction;
+        // Todoke may not read this subscription's filter, so SNS might drop the notification.
+        return isFilterDenied ? "unchecked" : reaction;
+      };
+      return (row: InboxRow) => ({ subscriber, forecast: forecastDelivery(row) });
+    }),
+  );
+  const forecasts = rows.map((row) => ({
+    event_type: row.event_type ?? "",
+    job: forecastJob(row),
+    deliveries: forecastJob(row) === "sent" ? forecasters.map((forecast) => forecast(row)) : [],
+  }));
+  const ownNames = subscriptions.flatMap(({ own, name }) => (own ? name : []));
+  const atRisk = rows.filter((_, index) =>
+    forecasts[index]?.deliveries.some(
+      ({ subscriber, forecast }) => ownNames.includes(subscriber) && MAY_RUN.includes(forecast),
+    ),
+  );
+  const former = await findFormerSubscribers(atRisk, undefined, subscriptions, context);
+  return { forecasts, former };
+}
+
+/** @returns a function that publishes the events of a page which have no result yet */
+export async function startRepublish(
+  request: Extract<c.JobBody, { action: "event.republish" }>,
   worker: Worker,
-): Promise<"running" | "done"> {
-  const { events, force, confirmed } = request;
-  const maxEvents = "event_ids" in events ? undefined : confirmed?.count;
-  const { job, context } = worker;
+): Promise<(page: EventPage) => Promise<PageEnd>> {
+  const { context } = worker;
   const outcomeById = await readStoredOutcomes(worker);
-  let progress_at = job.progress_at;
+  let progress_at: string | undefined;
   let savedAt = context.clock();
   const save = () => {
     savedAt = context.clock();
     const outcomes = mergeOutcomes(
       Array.from(outcomeById.values(), (outcome) => ({ outcome, count: 1 })),
     );
-    return worker.save({ outcomes, progress_at });
+    return worker.save({ outcomes, ...(progress_at && { progress_at }) });
   };
   let refusalsInARow = 0;
-  try {
-    for await (const eventId of readSelectedIds(request, worker)) {
-      if (outcomeById.has(eventId)) continue;
-      if (outcomeById.size === maxEvents) break;
+  async function publishPage(ids: readonly string[]): Promise<PageEnd> {
+    for (const eventId of ids.filter((id) => !outcomeById.has(id))) {
+      if (outcomeById.size >= findConfirmedCount(request)) return "done";
       if (refusalsInARow === MAX_REFUSALS || !(await worker.pace(1))) return "running";
       if (context.clock() - savedAt >= 1_000) await save();
-      const outcome = await republishOne(eventId, force, worker);
+      const outcome = await republishOne(eventId, request.force, worker);
       refusalsInARow = outcome === "still_pending" ? refusalsInARow + 1 : 0;
       outcomeById.set(eventId, outcome);
       progress_at = isoTime(context.clock());
     }
-    return "done";
-  } finally {
-    await save();
+    return "next page";
   }
+  return ({ ids }) => publishPage(ids).finally(save);
 }
 
 async function readStoredOutcomes({ job, context }: Worker): Promise<Map<string, c.JobOutcome>> {
@@ -65,24 +105,6 @@ async function readStoredOutcomes({ job, context }: Worker): Promise<Map<string,
     cursor = page.next_cursor;
   } while (cursor !== undefined);
   return outcomeById;
-}
-
-async function* readSelectedIds({ events, confirmed }: RepublishRequest, worker: Worker) {
-  if ("event_ids" in events) return yield* events.event_ids;
-  const { job, context } = worker;
-  // The filter applies as of the operator's count or the job's creation, whichever is earlier. That
-  // time also decides which events are overdue.
-  const at = confirmed && confirmed.at < job.created_at ? confirmed.at : job.created_at;
-  const filter = { ...events, to: events.to && events.to < at ? events.to : at };
-  const asOf = Date.parse(at);
-  const wasInOperatorsCount = (row: InboxRow) => !confirmed || wasCounted(row, events, at);
-  for (let { cursor } = job; ; ) {
-    const { rows, next_cursor } = await listRows(filter, { limit: 100, cursor }, asOf, context);
-    yield* rows.filter(wasInOperatorsCount).map(({ event_id }) => event_id);
-    if (next_cursor === undefined) return;
-    cursor = next_cursor;
-    await worker.save({ cursor });
-  }
 }
 
 async function republishOne(

@@ -44,7 +44,7 @@ export interface Confirmed extends Rerun {
 }
 
 /** Whether one event can be run again. It has `key` or `skip`. */
-interface Verdict {
+interface ReceiptVerdict {
   /** The key of the receipt that can be reopened. */
   readonly key?: string | undefined;
   readonly wasReopened?: boolean;
@@ -61,7 +61,7 @@ export async function readRerunnable(
   rerun: Confirmed,
   target: Target,
   context: OperationsContext,
-): Promise<(row: InboxRow) => Verdict> {
+): Promise<(row: InboxRow) => ReceiptVerdict> {
   const name = findReceiptName(target);
   if (name === undefined) return () => ({ skip: "receipts_unknown" });
   const { inbox, report } = target;

@@ -1,90 +1,72 @@
-import { sumCounts } from "@todoke/core/base/sum";
-import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
-import {
-  byPosition,
-  type DeadLetterFilter,
-  isListed,
-  queryRows,
-} from "@todoke/core/dead-letters/queries";
-import { type DeadLetterRow, type JobResult, listingAt } from "@todoke/core/dead-letters/row";
+// A selection is what a job works on: events or dead letters, by their ids or by a filter. The job
+// and its preview read it in pages.
+import { inBatches } from "@todoke/core/base/batches";
+import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
 import type * as c from "../contract.ts";
-import { type JobRow, readJobOutcomes } from "./rows.ts";
-import type { Worker } from "./worker.ts";
+import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
-// Which dead letters a job works on.
-
-export type DeadLetterRequest = Extract<c.JobBody, { letters: unknown }>;
-export type DeadLetterAction = DeadLetterRequest["action"];
-export type Rows = readonly (DeadLetterRow & Pick<JobResult, "copy_id">)[];
-
-/** The kind and the status that each action applies to. */
-export const SCOPES: Record<
-  DeadLetterAction,
-  Pick<DeadLetterFilter, "status"> & Partial<Pick<DeadLetterFilter, "kind">>
-> = {
-  "dead_letters.redrive": { status: "open", kind: "dead_letter" },
-  "undelivered.resend": { status: "open", kind: "undelivered" },
-  "dead_letters.discard": { status: "open" },
-  "dead_letters.restore": { status: "discarded" },
-};
-
-export const buildActionFilter = (
-  action: DeadLetterAction,
-  filter: c.DeadLetterFilter,
-): DeadLetterFilter => ({
-  ...filter,
-  kind: filter.kind ?? "dead_letter",
-  ...SCOPES[action],
-});
-
-export const wasTakenBy = (jobId: string, row: DeadLetterRow): boolean =>
-  row.job?.id === jobId || row.history.some(({ job_id }) => job_id === jobId);
-
-/**
- * A filter selects what matched when the operator saw its count, or else when the job was created.
- *
- * @returns the filter for the query, and `wasSeen`, which says whether a row already matched at
- * that time
- */
-export function buildFilterAsSeen(
-  { action, confirmed }: Pick<DeadLetterRequest, "action" | "confirmed">,
-  conditions: c.DeadLetterFilter,
-  { created_at }: Pick<JobRow, "created_at">,
-) {
-  const at = confirmed && confirmed.at < created_at ? confirmed.at : created_at;
-  const to = conditions.to && conditions.to < at ? conditions.to : at;
-  const filter = buildActionFilter(action, { ...conditions, to });
-  return { filter, wasSeen: (row: DeadLetterRow) => isListed(listingAt(row, at), filter) };
+export interface Page<Row> {
+  readonly rows: readonly Row[];
+  /** How many of the given ids have no such row. */
+  readonly missing: number;
+  /** The cursor of the next page. Undefined after the last one. */
+  readonly next: string | undefined;
 }
 
-/** The selected dead letters after the job's cursor, oldest first, in pages. */
-export async function* readSelectedDeadLetters(
-  request: DeadLetterRequest,
-  { job, context }: Worker,
-): AsyncGenerator<Rows> {
-  const { action, letters, confirmed } = request;
-  let { cursor } = job;
-  if ("message_ids" in letters) {
-    const { status, kind } = SCOPES[action];
-    yield [...(await findDeadLetters(letters.message_ids, context))]
-      .map(([id, row]) => ({ ...row, copy_id: id === row.message_id ? undefined : id }))
-      .filter((row) => row.status === status && row.kind === (kind ?? row.kind))
-      .filter(({ position }) => position > (cursor ?? ""))
-      .toSorted(byPosition);
-    return;
+export type Selection<P extends Page<unknown>> = (cursor: string | undefined) => Promise<P>;
+
+export const PAGE_SIZE = 250;
+
+export const chooseEarlierTime = (time: string, other: string | undefined): string =>
+  other !== undefined && other < time ? other : time;
+
+/** A filter selects what matched when the operator saw its count, or else when the job was created. */
+export const findSelectionTime = (
+  { confirmed }: { readonly confirmed?: { readonly at: string } | undefined },
+  createdAt: string,
+): string => chooseEarlierTime(createdAt, confirmed?.at);
+
+/**
+ * A job with a filter takes at most as many rows as the operator has confirmed. A row that was being
+ * written during the count has an earlier time, but was not counted.
+ */
+export function findConfirmedCount(request: c.JobBody): number {
+  const chosen = "events" in request ? request.events : request.letters;
+  const hasIds = "event_ids" in chosen || "message_ids" in chosen;
+  return hasIds ? Infinity : (request.confirmed?.count ?? Infinity);
+}
+
+/** `running`: a later worker must continue the job. `done`: the job has all that was confirmed. */
+export type PageEnd = "running" | "done" | "next page";
+
+/** Works on the pages from the job's cursor on. After a crash, the current page is read again. */
+export async function workThrough<P extends Page<unknown>>(
+  readPage: Selection<P>,
+  workOnPage: (page: P) => Promise<PageEnd>,
+  worker: Worker,
+): Promise<"running" | "done"> {
+  for (let { cursor } = worker.job; worker.timeLeft() >= STEP_MILLISECONDS; ) {
+    const page = await readPage(cursor);
+    const end = await workOnPage(page);
+    if (end !== "next page") return end;
+    if (page.next === undefined) return "done";
+    cursor = page.next;
+    await worker.save({ cursor, progress_at: isoTime(worker.context.clock()), error: "" });
   }
-  const { filter, wasSeen } = buildFilterAsSeen(request, letters, job);
-  // The job takes at most as many rows as the operator confirmed. A row that was being written
-  // during the count has an earlier time, but was not counted.
-  let room =
-    confirmed?.count === undefined
-      ? Number.POSITIVE_INFINITY
-      : confirmed.count - sumCounts(await readJobOutcomes(job, context));
-  do {
-    const page = await queryRows(filter, { limit: 200, cursor, oldestFirst: true }, context);
-    // After a crash, the job repeats a batch. The rows that it has already taken are among its
-    // outcomes, so they use up no more room.
-    yield page.rows.filter((row) => wasSeen(row) && (wasTakenBy(job.id, row) || room-- > 0));
-    cursor = page.next_cursor;
-  } while (cursor !== undefined && room > 0);
+  return "running";
+}
+
+/** Keeps to the job's rate. @returns false if the time ran out */
+export async function workInBatches<Row>(
+  rows: readonly Row[],
+  workOnBatch: (batch: readonly Row[]) => Promise<void>,
+  worker: Worker,
+): Promise<boolean> {
+  const maxEntries = Math.min(limits.queueBatchEntries, Math.ceil(worker.job.rate_per_second));
+  for (const batch of inBatches(rows, { maxEntries })) {
+    if (!(await worker.pace(batch.length))) return false;
+    await workOnBatch(batch);
+  }
+  return true;
 }

@@ -13,7 +13,7 @@ import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import type { MissedCheck as Check } from "@todoke/core/ops/missed-checks";
 import type { EventName } from "@todoke/core/subscriber/key";
-import { findReplayObstacle } from "../jobs/replay-selection.ts";
+import { findReplayObstacle } from "../jobs/replay-verdicts.ts";
 
 /** A notification can count as missed this long after it was sent: 20 minutes. */
 export const MISSED_AFTER_MILLISECONDS = limits.missedAfterSeconds * 1_000;
