@@ -8,14 +8,14 @@ import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
 import { receiveCount } from "../messages/message.ts";
 import { findOpsItems, toOpsKey } from "../ops/store.ts";
 import type { OpsTable } from "../ops/table.ts";
-import { isOpen, settle } from "../recording/order.ts";
+import { isOpen } from "../recording/order.ts";
 import { createRetry, toRefused } from "../recording/outcome.ts";
 import type { Recorder } from "../recording/record.ts";
 import type { LazySqs } from "../retrying/client.ts";
 import { computeNotBefore, createDelayCheck } from "../retrying/delays.ts";
 import type { RetryPolicy } from "../retrying/policy.ts";
 import { toRetryRow } from "../retrying/rows.ts";
-import type { Entry } from "./entry.ts";
+import { type Entry, type Finding, withOutcome } from "./entry.ts";
 import { retryIdOf } from "./waits.ts";
 
 interface Context {
@@ -28,17 +28,20 @@ interface Context {
 }
 
 /** Gives back the events whose delay has not ended, before `load()` or a SQL function can run. */
-export async function holdEarlyEvents(entries: readonly Entry[], context: Context): Promise<void> {
+export async function checkDelays(
+  entries: readonly Entry[],
+  context: Context,
+): Promise<Finding<"outcome">[]> {
   const redelivered = entries.filter(mayBeDelayed);
-  if (redelivered.length === 0 || context.retryPolicy.skipsDelays) return;
+  if (redelivered.length === 0 || context.retryPolicy.skipsDelays) return [];
   let early: EarlyEvent[];
   try {
     early = await findEarlyEvents(redelivered, context);
   } catch (cause) {
     const error = `Its retry row could not be read: ${errorText(cause)}`;
-    return settle(redelivered, createRetry("unavailable", error));
+    return withOutcome(redelivered, createRetry("unavailable", error));
   }
-  if (early.length === 0) return;
+  if (early.length === 0) return [];
 
   // Another message may have recorded the event meanwhile. This one is then a duplicate, and must
   // neither hold back its group nor become a dead letter.
@@ -46,7 +49,7 @@ export async function holdEarlyEvents(entries: readonly Entry[], context: Contex
     "event" in content ? content.event : [],
   );
   const outcomes = await context.recorder.findDuplicates(events, context.timeLeft);
-  for (const [index, { entry, not_before }] of early.entries()) {
+  return early.map(({ entry, not_before }, index) => {
     const outcome = outcomes[index];
     const isRecorded = outcome !== undefined && outcome.kind !== "given-back";
     // Another program's pending row has no notification. The event must be loaded to build one.
@@ -54,11 +57,9 @@ export async function holdEarlyEvents(entries: readonly Entry[], context: Contex
       outcome?.kind === "duplicate" &&
       outcome.stored.status === "pending" &&
       !outcome.stored.notification;
-    entry.outcome =
-      isRecorded && !needsNotification
-        ? outcome
-        : { ...createRetry("load_failed"), not_before, isEarly: true };
-  }
+    if (isRecorded && !needsNotification) return { entry, outcome };
+    return { entry, outcome: { ...createRetry("load_failed"), not_before, isEarly: true } };
+  });
 }
 
 /** Only `load()` and a SQL function can ask for a delay. */

@@ -48,6 +48,20 @@ export interface Entry extends Slot, ReceivedEvent {
   published: Outcome | undefined;
 }
 
+/** What a step has found out about an entry. `Field` names what the step can decide. */
+export type Finding<Field extends keyof Entry> = { readonly entry: Entry } & Partial<
+  Pick<Entry, Field>
+>;
+
+export const withOutcome = (
+  entries: readonly Entry[],
+  outcome: SlotOutcome,
+): Finding<"outcome">[] => entries.map((entry) => ({ entry, outcome }));
+
+export function applyFindings(findings: readonly Finding<keyof Entry>[]): void {
+  for (const { entry, ...fields } of findings) Object.assign(entry, fields);
+}
+
 export function toEntry(received: ReceivedEvent): Entry {
   const { content } = received;
   const eventName =

@@ -5,7 +5,7 @@
 // refused and becomes a dead letter. Its copy would succeed after the deposit, while that dead
 // letter is still open.
 //
-// The consumer calls `skipFollowUpCopies` before it records the batch, and `retryUnfinishedCopies`
+// The consumer calls `findFollowUpCopies` before it records the batch, and `retryUnfinishedCopies`
 // at the end.
 import { computeFollowUpHash, decidesForCopies } from "../dead-letters/follow-ups.ts";
 import { receiveCount } from "../messages/message.ts";
@@ -15,11 +15,8 @@ import type { Entry } from "./entry.ts";
 /** For each copy that is not tried, the entry that is. */
 export type SkippedCopies = ReadonlyMap<Entry, Entry>;
 
-/**
- * Chooses the copy of each follow-up that is tried. The others get the outcome "already-applied",
- * so they are skipped like duplicates.
- */
-export function skipFollowUpCopies(entries: readonly Entry[]): SkippedCopies {
+/** Chooses the copy of each follow-up that is tried. The others are skipped like duplicates. */
+export function findFollowUpCopies(entries: readonly Entry[]): SkippedCopies {
   const undecided = entries
     .filter(decidesForCopies)
     .filter(
@@ -32,10 +29,7 @@ export function skipFollowUpCopies(entries: readonly Entry[]): SkippedCopies {
   const skipped = new Map<Entry, Entry>();
   for (const copies of copiesByFollowUp.values()) {
     const tried = copies.reduce(chooseOlder);
-    for (const copy of copies.filter((entry) => entry !== tried)) {
-      copy.outcome = { kind: "already-applied" };
-      skipped.set(copy, tried);
-    }
+    for (const copy of copies.filter((entry) => entry !== tried)) skipped.set(copy, tried);
   }
   return skipped;
 }

@@ -4,10 +4,10 @@ import type { TimeLeft } from "../base/time.ts";
 import { computeFollowUpHash } from "../dead-letters/follow-ups.ts";
 import { type DeadLetters, mayHaveDeadLetter } from "../dead-letters/send.ts";
 import { isFifo } from "../messages/message-group.ts";
-import { isOpen, settle } from "../recording/order.ts";
+import { isOpen } from "../recording/order.ts";
 import { createRetry, toRefused } from "../recording/outcome.ts";
 import type { Recorder } from "../recording/record.ts";
-import { type Entry, toPendingEvent } from "./entry.ts";
+import { type Entry, type Finding, toPendingEvent, withOutcome } from "./entry.ts";
 import type { Waits } from "./waits.ts";
 
 interface Context {
@@ -25,23 +25,22 @@ interface Context {
  * down. Tried again, the payment would succeed: after the deposit, and with an open dead letter.
  * The same holds if a subscriber's retry sends both again.
  */
-export async function keepEarlierRefusals(
+export async function findEarlierRefusals(
   entries: readonly Entry[],
   { deadLetters, timeLeft }: Context,
-): Promise<void> {
+): Promise<Finding<"outcome" | "committedStamp">[]> {
   const redelivered = entries.filter(mayHaveDeadLetter);
-  if (redelivered.length === 0) return;
+  if (redelivered.length === 0) return [];
   try {
     const refusals = await deadLetters.find(redelivered, timeLeft);
-    for (const [index, entry] of redelivered.entries()) {
+    return redelivered.flatMap((entry, index): Finding<"outcome" | "committedStamp"> | [] => {
       const refusal = refusals[index];
-      if (refusal === "settled") entry.outcome = { kind: "already-applied" };
-      else if (refusal) {
-        const { committedStamp, ...cause } = refusal;
-        if (committedStamp === entry.stamp?.key) entry.committedStamp = committedStamp;
-        entry.outcome = { ...cause, kind: "dead-letter", isSent: false };
-      }
-    }
+      if (refusal === undefined) return [];
+      if (refusal === "settled") return { entry, outcome: { kind: "already-applied" } };
+      const { committedStamp, ...cause } = refusal;
+      const outcome = { ...cause, kind: "dead-letter", isSent: false } as const;
+      return { entry, outcome, ...(committedStamp === entry.stamp?.key && { committedStamp }) };
+    });
   } catch (cause) {
     // Any of these events may have a dead letter, so the open ones are not tried, and SQS
     // redelivers them. It also redelivers a follow-up that is already refused (only follow-ups have
@@ -49,7 +48,7 @@ export async function keepEarlierRefusals(
     // this refusal under its id would hide the refusal.
     const error = `Dead letters could not be read: ${errorText(cause)}`;
     const undecided = redelivered.filter((entry) => isOpen(entry) || computeFollowUpHash(entry));
-    settle(undecided, createRetry("unavailable", error));
+    return withOutcome(undecided, createRetry("unavailable", error));
   }
 }
 
@@ -58,7 +57,10 @@ export async function keepEarlierRefusals(
  * recorded. That copy is a duplicate, and gets no dead letter. An invalid event stays undecided
  * while an earlier entry with its id has no outcome. So call this again after recording.
  */
-export async function lookUpInvalid(entries: readonly Entry[], context: Context): Promise<void> {
+export async function lookUpInvalid(
+  entries: readonly Entry[],
+  context: Context,
+): Promise<Finding<"outcome" | "eventId">[]> {
   const openIds = new Set<string | undefined>();
   const invalid = entries.flatMap((entry) => {
     const { content, outcome } = entry;
@@ -67,23 +69,20 @@ export async function lookUpInvalid(entries: readonly Entry[], context: Context)
     const event = content.identified;
     return openIds.has(event.eventId) ? [] : { entry, event, refusal: toRefused(outcome) };
   });
-  if (invalid.length === 0) return;
+  if (invalid.length === 0) return [];
   const events = invalid.map(({ event }) => event);
   const outcomes = await context.recorder.findDuplicates(events, context.timeLeft);
-  for (const [index, { entry, event, refusal }] of invalid.entries()) {
+  return invalid.map(({ entry, event, refusal }, index) => {
     const outcome = outcomes[index];
     // The event keeps its refusal if its id is not recorded, or is recorded with other content. It
     // also keeps it if its row is pending, but `toPendingEvent` finds nothing to publish. Another
     // program has then left the row without a notification, and an invalid event cannot supply one.
     const isPending = outcome?.kind === "duplicate" && outcome.stored.status !== "sent";
     const cannotPublish = isPending && !toPendingEvent({ ...entry, outcome }, context.now);
-    if (outcome === undefined || outcome.kind === "refused" || cannotPublish) {
-      entry.outcome = refusal;
-    } else {
-      entry.outcome = outcome;
-      entry.eventId = event.eventId;
-    }
-  }
+    return outcome === undefined || outcome.kind === "refused" || cannotPublish
+      ? { entry, outcome: refusal }
+      : { entry, outcome, eventId: event.eventId };
+  });
 }
 
 /**

@@ -4,9 +4,9 @@ import { randomUUID } from "node:crypto";
 import { type Refusal, requestedPauseOf } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { confirmCommits, type SenderDatabase } from "@todoke/core/consumer/commits";
+import { checkCommits, type SenderDatabase } from "@todoke/core/consumer/commits";
 import type { ReceivedEvent } from "@todoke/core/consumer/content";
-import { toEntry } from "@todoke/core/consumer/entry";
+import { applyFindings, toEntry } from "@todoke/core/consumer/entry";
 import { toTimerMessage, type WaitingTimer } from "@todoke/core/inbox/timer";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
 import { createRetry, type Retry } from "@todoke/core/recording/outcome";
@@ -121,7 +121,9 @@ async function findUncommitted(
 ): Promise<Retry | "rolled_back" | undefined> {
   const entry = toEntry(received);
   const deadLetters = { findCommits: async () => new Set<string>() };
-  await confirmCommits([entry], { database, deadLetters, timeLeft: startInvocation() });
+  applyFindings(
+    await checkCommits([entry], { database, deadLetters, timeLeft: startInvocation() }),
+  );
   const { stamp, committedStamp, outcome } = entry;
   if (stamp === undefined || committedStamp !== undefined) return undefined;
   if (outcome?.kind === "given-back") return outcome;
