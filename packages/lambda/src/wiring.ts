@@ -53,3 +53,8 @@ export const publishing = wirePublisher({
   random: Math.random,
   retentionDays,
 });
+
+/** @throws SST's own error, which says what to do, if the function is not linked to the component */
+export function assertLinked(): void {
+  if (links !== Resource) throw new Error(`Not linked: ${Resource.ProcessedEvents.name}`);
+}
