@@ -9,7 +9,9 @@ import type { Format } from "./format.ts";
 export interface Heading {
   readonly verdict: string;
   /** Why the state is unknown. */
-  readonly why?: string;
+  readonly why?: string | undefined;
+  /** There is no problem, and no doubt about that. */
+  readonly isHealthy?: true;
 }
 
 export function chooseOverviewHeading(
@@ -31,7 +33,8 @@ export function chooseOverviewHeading(
     return { verdict: state.unknown, why: why(unknown.name) };
   }
   if (cards.length > 0) return { verdict: state.wait };
-  return { verdict: overview.is_new ? state.nothingYet : state.healthy };
+  if (overview.is_new) return { verdict: state.nothingYet };
+  return { verdict: state.healthy, isHealthy: true };
 }
 
 /** What a pipeline without problems has done in this minute and the one before. */
