@@ -4,14 +4,9 @@ import { UsageError } from "@todoke/local/base/usage-error";
 import { NoEngineError, resolveDynamoDb } from "@todoke/local/engines/dynamodb";
 import { formatColumns, parseChoice, readFlags, runInNewFolder } from "../cli.ts";
 import { ARTICLE, cases } from "./cases.ts";
-import {
-  type Backend,
-  type Case,
-  type CaseRecord,
-  createSqliteBackend,
-  playCase,
-  startDynamoDbBackend,
-} from "./run.ts";
+import { startDynamoDbBackend } from "./dynamodb.ts";
+import { type Backend, type Case, type CaseRecord, playCase } from "./run.ts";
+import { createSqliteBackend } from "./sqlite.ts";
 
 const usage = `Kills a worker in seven cases, delivers the same input again, and compares the rows with the
 expected ones. Runs on SQLite and on dynoxide.

@@ -1,15 +1,8 @@
 // Runs one of the crash experiments in `cases.ts` with real worker processes, on SQLite or
 // DynamoDB.
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { DatabaseSync } from "node:sqlite";
-import { ScanCommand } from "@aws-sdk/client-dynamodb";
-import { createClients } from "@todoke/local/base/clients";
 import { spawnOwn } from "@todoke/local/base/own-process";
-import { type DynamoDbPlan, startDynamoDb } from "@todoke/local/engines/dynamodb";
-import { createTables } from "@todoke/local/engines/tables";
-import { createFaults } from "@todoke/local/faults/faults";
-import { startGateway } from "@todoke/local/faults/gateway";
 import type { Translated } from "../cli.ts";
 import type { Point, Strategy, WorkerInput, WorkerOutcome, WorkerReport } from "./worker.ts";
 
@@ -133,74 +126,5 @@ function startWorker(input: WorkerInput): Worker {
     resume: () => child.send("resume"),
     kill: () => child.kill("SIGKILL"),
     ended,
-  };
-}
-
-/** The databases stay in the folder. */
-export const createSqliteBackend = (folder: string): Backend => ({
-  async create(name) {
-    const file = join(folder, `${name}.db`);
-    const open = () => new DatabaseSync(file, { timeout: 0 });
-    using database = open();
-    database.exec(
-      "CREATE TABLE processed (event_id TEXT PRIMARY KEY); CREATE TABLE effects (event_id TEXT, amount INTEGER)",
-    );
-    return {
-      database: { kind: "sqlite", file },
-      async counts() {
-        using reader = open();
-        const queryNumber = (sql: string) => Number(reader.prepare(sql).get()?.n);
-        const processed = queryNumber("SELECT COUNT(*) AS n FROM processed");
-        const effects = queryNumber("SELECT COALESCE(SUM(amount), 0) AS n FROM effects");
-        return [processed, effects];
-      },
-    };
-  },
-  conflict: () => {},
-  stop: async () => {},
-});
-
-const defineTable = (hashKey: string) =>
-  ({ fields: { [hashKey]: "string" }, primaryIndex: { hashKey } }) as const;
-
-/** Starts DynamoDB with its files in the folder, behind a gateway that can inject conflicts. */
-export async function startDynamoDbBackend(plan: DynamoDbPlan, folder: string): Promise<Backend> {
-  const directory = join(folder, "engine");
-  mkdirSync(directory);
-  const engine = await startDynamoDb(plan, { directory });
-  const { url } = engine;
-  const gateway = await startGateway({ engines: { dynamodb: url, sqs: url, sns: url } });
-  const faults = createFaults({ random: () => 0 });
-  gateway.onCall(faults.listener);
-  const { dynamodb, destroy } = createClients(url);
-  const scanRows = async (TableName: string) =>
-    (await dynamodb.send(new ScanCommand({ TableName, ConsistentRead: true }))).Items ?? [];
-  return {
-    async create(prefix) {
-      await createTables(dynamodb, {
-        [`${prefix}.processed`]: defineTable("event_id"),
-        [`${prefix}.effects`]: defineTable("effect_id"),
-      });
-      return {
-        database: { kind: "dynamodb", endpoint: gateway.endpointFor("worker"), prefix },
-        async counts() {
-          const effects = await scanRows(`${prefix}.effects`);
-          const sum = effects.reduce((total, { amount }) => total + Number(amount?.N), 0);
-          return [(await scanRows(`${prefix}.processed`)).length, sum];
-        },
-      };
-    },
-    conflict: () => {
-      faults.add({
-        operation: "TransactWriteItems",
-        times: 1,
-        fault: { kind: "transaction-conflict" },
-      });
-    },
-    async stop() {
-      destroy();
-      await gateway.stop();
-      await engine.stop();
-    },
   };
 }
