@@ -23,7 +23,7 @@ const EXCEPTIONS = {
   "functions/src/slack/pace.ts": "a subscriber's own item, which is no event",
   "local/src/lambda/claims.ts": "stands in for the time that passes on AWS",
   "local/src/system/ledger.ts": "checks the result of a run, independently of core",
-  "postgres/src/old-notifications.ts": "runs in the consumer",
+  "postgres/src/notification-cleaner.ts": "runs in the consumer",
   "postgres/src/recorder.ts": "runs in the consumer",
   "todoke/src/sst/todoke.ts": "the item that a deploy writes",
   "todoke/src/try/test-tables.ts": "only creates a table for a test",
