@@ -246,7 +246,7 @@ test("the steps of a rename keep a timer that becomes due between them", async (
   const app = await startHoldSystem(postgres);
   await app.placeHolds(["unpaid"], 90);
 
-  // Step 1, and then step 3.
+  // Step 3, and then step 5.
   await app.api("/sweeper/pause", {});
   await app.passMinutes(1);
   await postgres.query(block("procedures.md", "update todoke_receipts"));

@@ -192,7 +192,7 @@ test(
     await stage.deliver([late]);
     expect([await stage.balance("T"), await stage.counted()]).toEqual([11_111, counted + 5]);
 
-    // Steps 1 to 3.
+    // Steps 1 to 4 of the switch to the restored tables.
     await stage.api("/consumer/pause", {});
     await stage.api("/sweeper/pause", {});
     await stage.deployed.send(invoice("waiting", "T", 100_000));
@@ -204,7 +204,7 @@ test(
     const names = { INBOX, BILLING, STATISTICS };
     expect(calls).toContain(`update-time-to-live --table-name ${INBOX}-restored`);
 
-    // Step 4. A subscriber that an earlier test has added must stay.
+    // Step 6. A subscriber that an earlier test has added must stay.
     const [audit = ""] = /^invoices.subscribe\("Audit".*/m.exec(read("sst.config.ts")) ?? [];
     const beforeRestore = read("sst.config.ts");
     writeInto(stage.app, "sst.config.ts", step("// sst.config.ts"));
@@ -227,7 +227,7 @@ test(
     );
     writeInto(stage.app, "sst.config.ts", afterRestore);
 
-    // Step 5.
+    // Steps 1 to 4 of sending the lost events again.
     const list = (command: string) => run(`${command.trim()} 2>&1 || echo "exit $?"`, names);
     const lostEvents = step('npx todoke recover missing "$INBOX"');
     expect(await list(lostEvents)).toBe("renewed/restored\nredriven\nlate\n3 missing\nexit 1\n");
@@ -243,7 +243,7 @@ test(
     expect(await list(lostEvents)).toBe("0 missing\n");
     expect([await stage.balance("T"), await stage.counted()]).toEqual([111_111, counted + 5]);
 
-    // Step 6.
+    // Steps 5 and 6.
     writeInto(stage.app, "republish.mjs", step("// republish.mjs"));
     const variables = { ...names, TODOKE_URL: await serveApi(), TODOKE_TOKEN: stage.token };
     const republish = () => run(step('npx todoke recover missing "$STATISTICS"'), variables);
