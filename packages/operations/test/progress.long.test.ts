@@ -595,3 +595,25 @@ test("on FIFO, the messages behind waits do not hide the crashes of other groups
   }
   expect(run(180, "exits", 2).at(-1)).toBe("stalled");
 });
+
+test("waits in their first attempt do not hide the orders that crash as traffic ends", () => {
+  const { step, send } = createModel({ pollSeconds: 60 });
+  const states = Array.from({ length: 360 }, (_, index) => {
+    const second = index + 1;
+    if (second % 20 === 0) send("waits");
+    const orders = second === 150 ? 10 : Number(second < 150 && second % 10 === 0);
+    return step(second < 150 ? "slow" : "exits", orders)?.state ?? [];
+  });
+  expect(states.flat().at(-1)).toBe("stalled");
+});
+
+test("the first sample shows an old stall, also beside an event that has long waited", () => {
+  const now = 1_800_000_000_000;
+  const rows = [{ ...buildWaitRow(now - 1_500_000, "m", now - 7_200_000), attempts: 5 }];
+  const oldest = { at: now - 1_200_000, ageSeconds: 1_080 };
+  const queue = buildQueueFacts(now, { waiting: 50, in_flight: 1, rows, oldest });
+  const part = buildQueueLimits(900, 5_400);
+  const content = queue.content ?? expect.unreachable();
+  const sample = buildQueueSample(content, { finished_at: now - 1_300_000 }, part);
+  expect(judgeProgress(observeSample(undefined, sample, part), sample, part).state).toBe("stalled");
+});

@@ -326,3 +326,15 @@ test("a crash holds timers back one run before the overview can prove the stall"
   const reasons = pass(2 * MINUTE, "exits", perSecond(1)).map(({ reason }) => reason);
   expect(reasons).toEqual(["consumer_behind", "consumer_failing"]);
 });
+
+test("a crashed event holds timers beside a few waits, also if the counts are late", () => {
+  const { pass, send } = createSweptModel({ isQuick: false, lateSeconds: () => 20 });
+  const runs = Array.from({ length: 12 * MINUTE }, (_, index) => {
+    const second = index + 1;
+    if (second % 20 === 0) send("waits");
+    return pass(1, second < 150 ? "healthy" : "exits", () =>
+      Number(second <= 150 && second % 10 === 0),
+    );
+  }).flat();
+  expect(runs.flatMap(({ overtakenAges }) => overtakenAges)).toEqual([]);
+});

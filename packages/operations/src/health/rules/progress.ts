@@ -34,8 +34,8 @@ export function judgeProgress(
   const { at: now, waiting: backlog, finishedAt } = memory;
   const oldest = findBacklogAge(sample.oldest, memory);
   const isOld = isOlderThanAttempt(oldest, partLimits);
-  const stalledSince = findStallStart(memory, sample, partLimits);
-  const lateSince = findLateStart(memory, sample, partLimits);
+  const stalledSince = findStallStart(memory, { ...sample, oldest }, partLimits);
+  const lateSince = findLateStart(memory, { ...sample, oldest }, partLimits);
   const growingSince = findGrowthStart(memory);
   const chooseState = (): c.Progress["state"] => {
     // The queue of a silent function can grow while it works, so only an old message proves a stall.
@@ -71,26 +71,23 @@ export function judgeProgress(
 }
 
 /** Since when work has been stuck, if that is longer than the timeout. */
-function findStallStart(memory: PartMemory, sample: Sample, partLimits: Limits) {
-  const { stuck, finishedAt } = memory;
-  if (stuck === undefined) return undefined;
-  if (stuck.hasOutlastedTimeout) return stuck.since;
-  // The oldest message shows a stall that began before the first sample, if no row can be its own.
-  const oldest = findBacklogAge(sample.oldest, memory);
-  const isUnexplained = sample.open.all.length === 0 && !sample.isFailing;
-  return oldest && isUnexplained && oldest.at > finishedAt && isOlderThanAttempt(oldest, partLimits)
+function findStallStart({ stuck, finishedAt }: PartMemory, sample: Sample, partLimits: Limits) {
+  if (stuck === undefined || stuck.hasOutlastedTimeout) return stuck?.since;
+  // The oldest message shows a stall that began before the first sample, unless the function has
+  // reported an error, a pause or a recent wait.
+  const { oldest, open, isFailing } = sample;
+  if (isFailing || open.isAnswering || selectFailedRows(open.all).length > 0) return undefined;
+  return oldest && oldest.at > finishedAt && isOlderThanAttempt(oldest, partLimits)
     ? oldest.at
     : undefined;
 }
 
 /** Since when work has waited, if that is longer than `behindSeconds`. */
-function findLateStart(memory: PartMemory, { at, oldest, open }: Sample, partLimits: Limits) {
+function findLateStart({ quiet }: PartMemory, { at, oldest, open }: Sample, partLimits: Limits) {
   const { behindSeconds } = partLimits;
-  const { quiet } = memory;
-  const message = findBacklogAge(oldest, memory);
   const overdue = selectFailedRows(open.all).filter((row) => isOverdue(row, behindSeconds, at));
   return findEarliest(
-    message && message.ageSeconds > behindSeconds ? message.at : undefined,
+    oldest && oldest.ageSeconds > behindSeconds ? oldest.at : undefined,
     overdue.length > 0 ? Date.parse(summarizeFailures(overdue).since) : undefined,
     quiet && at - quiet.since > behindSeconds * 1_000 ? quiet.since : undefined,
   );

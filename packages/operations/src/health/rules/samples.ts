@@ -152,7 +152,8 @@ export function countBesides(
   open: Pick<OpenRows, "messagesPerRow" | "isLateForOtherGroups">,
 ): number {
   const time = isoTime(count.at);
-  // A move of the local clock also moves `sent_at`, which can then be the later one.
+  // Only a message that was sent by then is in the count. A move of the local clock can put
+  // `sent_at` after `first_at`.
   const counted = rows.filter(
     ({ sent_at = time, first_at }) => sent_at <= time || first_at <= time,
   );

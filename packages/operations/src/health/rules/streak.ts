@@ -26,14 +26,17 @@ export function extendStreak(
   exactFrom: number,
   partLimits: Limits,
 ): Streak | undefined {
-  const next = { count: { at, waiting, taken }, wasAnswering: open.isAnswering };
-  if (countWork(next.count) <= 0) return undefined;
+  const count = { at, waiting, taken };
+  if (countWork(count) <= 0) return undefined;
+  const fresh = { since: at, count, wasAnswering: open.isAnswering };
+  if (streak === undefined) return fresh;
+  const withNewCount = { ...streak, ...fresh, since: streak.since };
   // A stalled function that begins to answer has only now taken its messages.
-  if (streak?.hasOutlastedTimeout && open.isAnswering && !streak.wasAnswering)
-    return { ...streak, ...next };
-  if (streak === undefined || countWork(streak.count) <= 0) return { since: at, ...next };
-  if (streak.count.at < exactFrom) return { ...streak, ...next };
-  const haveAttemptsEnded =
-    (open.cachedAt ?? at) - streak.count.at > computeAttemptLimit(partLimits);
-  return haveAttemptsEnded ? { ...streak, ...next, hasOutlastedTimeout: true } : streak;
+  if (streak.hasOutlastedTimeout && open.isAnswering && !streak.wasAnswering) return withNewCount;
+  // All work of the kept count has turned out to be waits, so the work of this sample is newer.
+  if (countWork(streak.count) <= 0) return fresh;
+  if (streak.count.at < exactFrom) return withNewCount;
+  const keptMilliseconds = (open.cachedAt ?? at) - streak.count.at;
+  if (keptMilliseconds <= computeAttemptLimit(partLimits)) return streak;
+  return { ...withNewCount, hasOutlastedTimeout: true };
 }
