@@ -25,8 +25,6 @@ export async function createCertificate(folder: string): Promise<Certificate> {
   return { keyFile, certificateFile };
 }
 
-export type TlsFront = Awaited<ReturnType<typeof startTlsFront>>;
-
 /**
  * @param endpoint the `http:` URL on 127.0.0.1 that gets the decrypted bytes
  * @param connectMilliseconds how long the first request of each connection is delayed

@@ -1,9 +1,6 @@
 import { createPool, type PoolOptions } from "./lambda.ts";
 
-/** The sweeper function on its schedule, one run at a time. */
-export type LocalSweeper = ReturnType<typeof startSweeper>;
-
-/** The first run starts after one interval, as on AWS. */
+/** Runs the sweeper function on its schedule, one run at a time, and first after one interval, as on AWS. */
 export function startSweeper(sweepIntervalSeconds: number, options: Omit<PoolOptions, "size">) {
   // The process stays warm, as on Lambda. While DynamoDB refuses writes, only this process
   // remembers the sweeper's samples and alerts.

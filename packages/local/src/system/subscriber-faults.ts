@@ -60,8 +60,6 @@ interface Options {
   sweep(): Promise<unknown>;
 }
 
-export type SubscriberFaults = ReturnType<typeof createSubscriberFaults>;
-
 /** For the subscribers of one component. */
 export function createSubscriberFaults({ random, kill, sweep }: Options) {
   let settings: SubscriberFaultSettings = { crashShare: 0 };

@@ -21,7 +21,7 @@ import { forecastSending } from "./send-again.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
 /** `at` is the time as of which all pages select. */
-const Position = z.object({ at: Instant, cursor: z.string().optional() });
+const Position = z.strictObject({ at: Instant, cursor: z.string().optional() });
 
 const PAGES_PER_STEP = 8;
 

@@ -1,6 +1,5 @@
 // Counts by type what a replay would send and skip.
 import { limits } from "@todoke/core/base/limits";
-import { sumCounts } from "@todoke/core/base/sum";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
@@ -9,7 +8,6 @@ import { Instant } from "../contract/common.ts";
 import type * as c from "../contract.ts";
 import { queryShards } from "../events/timeline.ts";
 import { countEqual } from "./forecast.ts";
-import type { ReplayRequest } from "./replay.ts";
 import { findReplayTarget } from "./replay-target.ts";
 import { judgeReplay, type Verdict } from "./replay-verdicts.ts";
 import { findRetentionEnd } from "./retention.ts";
@@ -56,22 +54,4 @@ export async function countReplay(
     expired_before: findRetentionEnd(query, now, context),
     next_cursor: from && encodeCursor({ from, to }),
   };
-}
-
-/**
- * How many events a new replay selects, if one step can count them.
- *
- * @throws ApiProblem if it cannot send to the subscriber
- */
-export async function queryReplayTotal(
-  { subscriber, events, confirmed }: ReplayRequest,
-  timeLeft: TimeLeft,
-  context: OperationsContext,
-): Promise<number | undefined> {
-  if (confirmed || events.event_ids) {
-    await findReplayTarget(subscriber, context);
-    return events.event_ids ? new Set(events.event_ids).size : confirmed?.count;
-  }
-  const { items, next_cursor } = await countReplay({ subscriber, ...events }, timeLeft, context);
-  return next_cursor === undefined ? sumCounts(items) : undefined;
 }

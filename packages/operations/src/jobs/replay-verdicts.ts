@@ -50,23 +50,17 @@ export async function judgeRerun(
   });
 }
 
-const toVerdict = (row: InboxRow, byReceipt: Skip | undefined, { types }: Target) => ({
-  ...toEventName(row),
-  position: computeEventPosition(row),
-  skip: findSkipReason(row, types, byReceipt),
-});
-
-/** Why a replay to a subscriber with these types leaves an event out. */
-function findSkipReason(
-  row: InboxRow,
-  types: Target["types"],
-  byReceipt: Skip | undefined,
-): Skip | undefined {
+function toVerdict(row: InboxRow, byReceipt: Skip | undefined, { types }: Target) {
+  const event = { ...toEventName(row), position: computeEventPosition(row) };
   // An event without a notification is not reported as filtered: adding its type to `types` would
   // not help.
   const neverHadNotification = row.no_notification && row.erased_at === undefined;
-  if (types?.includes(row.event_type ?? "") === false && !neverHadNotification) return "filtered";
-  return byReceipt === "handled" ? byReceipt : (findReplayObstacle(row) ?? byReceipt);
+  if (types?.includes(event.eventType) === false && !neverHadNotification)
+    return { ...event, skip: "filtered" as const };
+  return {
+    ...event,
+    skip: byReceipt === "handled" ? byReceipt : (findReplayObstacle(row) ?? byReceipt),
+  };
 }
 
 /** Why a row's notification cannot be replayed. A pending one will reach the subscriber through SNS. */

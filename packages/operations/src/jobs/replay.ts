@@ -172,14 +172,11 @@ async function loadMessages(events: readonly Verdict[], worker: Worker): Promise
   const outgoing: Outgoing[] = [];
   for (const event of events) {
     const row = rows.get(event.eventId);
+    const detail = row && findReplayObstacle(row);
     if (row === undefined) results.push({ event, outcome: "not_found" });
-    else if (findReplayObstacle(row) || row.notification === undefined) {
-      results.push({
-        event,
-        outcome: "ignored",
-        detail: findReplayObstacle(row) ?? "no_notification",
-      });
-    } else {
+    else if (detail || row.notification === undefined)
+      results.push({ event, outcome: "ignored", detail: detail ?? "no_notification" });
+    else {
       // The id includes the job's id. So SQS drops a repetition after a crash, but not the message
       // of another replay.
       const deduplicationId = sha256Hex(`${worker.job.id} ${event.eventId}`);

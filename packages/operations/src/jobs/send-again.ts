@@ -61,13 +61,13 @@ export async function forecastSending(
     readPage: Selection<Page<Row>>,
     forecast: (rows: readonly Row[]) => Promise<PageForecast>,
   ) {
-    const job = request.action === "undelivered.resend" ? "closed" : "not_found";
+    const ifMissing = request.action === "undelivered.resend" ? "closed" : "not_found";
     return async (cursor: string | undefined) => {
       const { rows, missing, next } = await readPage(cursor);
       const { forecasts, former } = await forecast(rows);
       const unsent = Array.from(
         { length: missing },
-        () => ({ event_type: "", job, deliveries: [] }) as const,
+        () => ({ event_type: "", job: ifMissing, deliveries: [] }) as const,
       );
       return { forecasts: [...forecasts, ...unsent], former, next };
     };
