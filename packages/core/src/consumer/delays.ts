@@ -3,10 +3,8 @@
 // `not_before` is in the event's retry row, whose key has the message's id. So a redrive, which is a
 // new message, ends the delay. And a first delivery, which can have no row, makes no call.
 import { errorText, requestedPauseOf } from "../base/errors.ts";
-import { limits } from "../base/limits.ts";
-import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
+import type { Clock, TimeLeft } from "../base/time.ts";
 import { receiveCount } from "../messages/message.ts";
-import { findOpsItems, toOpsKey } from "../ops/store.ts";
 import type { OpsTable } from "../ops/table.ts";
 import { isOpen } from "../recording/order.ts";
 import { createRetry, toRefused } from "../recording/outcome.ts";
@@ -14,9 +12,8 @@ import type { Recorder } from "../recording/record.ts";
 import type { LazySqs } from "../retrying/client.ts";
 import { computeNotBefore, createDelayCheck } from "../retrying/delays.ts";
 import type { RetryPolicy } from "../retrying/policy.ts";
-import { toRetryRow } from "../retrying/rows.ts";
 import { type Entry, type Finding, withOutcome } from "./entry.ts";
-import { retryIdOf } from "./waits.ts";
+import { readRetryColumn } from "./retry-column.ts";
 
 interface Context {
   readonly ops: OpsTable;
@@ -34,9 +31,10 @@ export async function checkDelays(
 ): Promise<Finding<"outcome">[]> {
   const redelivered = entries.filter(mayBeDelayed);
   if (redelivered.length === 0 || context.retryPolicy.skipsDelays) return [];
-  let early: EarlyEvent[];
+  let early: { entry: Entry; value: string }[];
   try {
-    early = await findEarlyEvents(redelivered, context);
+    const delayed = await readRetryColumn("not_before", redelivered, context);
+    early = delayed.filter(({ value }) => Date.parse(value) > context.clock());
   } catch (cause) {
     const error = `Its retry row could not be read: ${errorText(cause)}`;
     return withOutcome(redelivered, createRetry("unavailable", error));
@@ -49,7 +47,7 @@ export async function checkDelays(
     "event" in content ? content.event : [],
   );
   const outcomes = await context.recorder.findDuplicates(events, context.timeLeft);
-  return early.map(({ entry, not_before }, index) => {
+  return early.map(({ entry, value: not_before }, index) => {
     const outcome = outcomes[index];
     const isRecorded = outcome !== undefined && outcome.kind !== "given-back";
     // Another program's pending row has no notification. The event must be loaded to build one.
@@ -68,27 +66,6 @@ const mayBeDelayed = (entry: Entry): boolean =>
   receiveCount(entry.record) > 1 &&
   (entry.content.kind === "unloaded" ||
     (entry.content.kind === "prepared" && entry.content.event.sql !== undefined));
-
-interface EarlyEvent {
-  readonly entry: Entry;
-  readonly not_before: string;
-}
-
-async function findEarlyEvents(
-  entries: readonly Entry[],
-  { ops, clock, timeLeft }: Context,
-): Promise<EarlyEvent[]> {
-  const rows = entries.map((entry) => ({ entry, row: toRetryRow("consumer", retryIdOf(entry)) }));
-  const keys = rows.map(({ row }) => toOpsKey(row));
-  const abort = () => abortBefore(timeLeft, limits.publishReserveMilliseconds);
-  const items = await findOpsItems(keys, ops, { abort, columns: ["id", "not_before"] });
-  const times = new Map(items.map(({ id, not_before }) => [id?.S, not_before?.S]));
-  const now = clock();
-  return rows.flatMap(({ entry, row }) => {
-    const not_before = times.get(row.id);
-    return not_before !== undefined && Date.parse(not_before) > now ? { entry, not_before } : [];
-  });
-}
 
 /**
  * Gives each event that has just thrown `RetryAfter` its `not_before`. If SQS cannot keep its
