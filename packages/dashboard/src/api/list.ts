@@ -6,18 +6,35 @@
 import { createSignal, createStore, onCleanup, reconcile } from "solid-js";
 import { trackAge } from "./ages.ts";
 import { restoreOrCreate } from "./cache.ts";
-import {
-  indexById,
-  isNewer,
-  type ListChange,
-  type ListPage,
-  type ListState,
-  mergeNextPage,
-  mergePoll,
-  replaceRows,
-} from "./list-merge.ts";
 import { createPolling, onRefresh, POLL_SECONDS } from "./live.ts";
 import type { Position } from "./position.ts";
+
+export interface ListPage<Item> {
+  readonly items: readonly Item[];
+  readonly next_cursor?: string | undefined;
+  readonly total?: number | undefined;
+}
+
+export interface ListState<Item> {
+  /** The shown rows, each with its latest values. */
+  items: readonly Item[];
+  /** Ids of shown rows that the last poll lacks. */
+  gone: readonly string[];
+  /** Ids of rows of the last poll that are not shown. */
+  fresh: readonly string[];
+  /** The last poll has ended in new rows, so there may be more of them. */
+  isFreshCapped: boolean;
+  /** How many pages are loaded. */
+  pages: number;
+  /** The cursor of the page that follows the shown rows. */
+  next: string | undefined;
+  /** As the first page last reported it. */
+  total: number | undefined;
+  /** When a poll last answered, in epoch milliseconds by this browser's clock. */
+  polledAt: number;
+  loaded: boolean;
+  error: unknown;
+}
 
 export interface ListOptions<Item, IdField> {
   /** Lists of one name restore each other's rows. */
@@ -58,7 +75,8 @@ export function createList<Item extends Record<IdField, string>, IdField extends
 ): List<Item> {
   const { name, idField, timeOf, everySeconds = () => POLL_SECONDS } = options;
   const idOf = (item: Item): string => item[idField];
-  const keys = { idOf, timeOf };
+  const isNewer = (a: Item, b: Item) => (timeOf?.(a) ?? "") > (timeOf?.(b) ?? "");
+  const indexById = (items: readonly Item[]) => new Map(items.map((item) => [idOf(item), item]));
   const [list, setList] = restoreOrCreate(`list ${name}`, () =>
     createStore<ListState<Item>>({
       items: [],
@@ -106,7 +124,7 @@ export function createList<Item extends Record<IdField, string>, IdField extends
     // A row that is newer than the answer's last one has left the list. A filter can leave the answer empty.
     const lastOfAnswer = [...answer.values()].at(-1);
     const times = missing
-      .filter((item) => !lastOfAnswer || !isNewer(item, lastOfAnswer, keys))
+      .filter((item) => !lastOfAnswer || !isNewer(item, lastOfAnswer))
       .flatMap((item) => timeOf(item) ?? [])
       .toSorted();
     const [from, to] = [times.at(0), times.at(-1)];
@@ -114,7 +132,7 @@ export function createList<Item extends Record<IdField, string>, IdField extends
     return from && to ? readPages({ period: { from, to } }, list.pages + 1) : [];
   }
 
-  function update({ items, ...rest }: ListChange<Item>): void {
+  function update({ items, ...rest }: Partial<ListState<Item>> & { items: readonly Item[] }): void {
     setList((draft) => {
       // A row keeps its element, and so its focus.
       reconcile(items, idField)(draft.items);
@@ -124,9 +142,18 @@ export function createList<Item extends Record<IdField, string>, IdField extends
 
   const [pushedOutPages, setPushedOutPages] = createSignal(0);
 
-  function showOnly(pages: readonly ListPage<Item>[]): void {
+  function replaceRows(pages: readonly ListPage<Item>[]): void {
     setPushedOutPages(0);
-    update({ ...replaceRows(pages, keys), polledAt: Date.now() });
+    update({
+      items: [...indexById(itemsOf(pages)).values()],
+      gone: [],
+      fresh: [],
+      isFreshCapped: false,
+      pages: pages.length,
+      next: pages.at(-1)?.next_cursor,
+      total: pages[0]?.total,
+      polledAt: Date.now(),
+    });
   }
 
   /** A filter without matches can have loaded the whole table, which no poll may read again. */
@@ -140,7 +167,7 @@ export function createList<Item extends Record<IdField, string>, IdField extends
     const count = readsAllPagesOnce ? list.pages : countPolledPages();
     readsAllPagesOnce = false;
     const pages = await readPages({}, count);
-    const answer = indexById(pages, keys);
+    const answer = indexById(itemsOf(pages));
     const next = pages.at(-1)?.next_cursor;
     // The first page of a filter without matches says nothing about its other pages.
     if (count < list.pages && answer.size === 0 && next) {
@@ -149,15 +176,29 @@ export function createList<Item extends Record<IdField, string>, IdField extends
 
     const pushedOut = next ? await readPushedOut(answer, next) : [];
     setPushedOutPages(pushedOut.length);
-    const merged = options.follows ? undefined : mergePoll(list, pages, pushedOut, keys);
-    if (merged) update({ ...merged, polledAt: Date.now() });
-    else showOnly(pages);
+    const latest = indexById(itemsOf([...pushedOut, ...pages]));
+    const merged = mergePoll(list, { ids: [...answer.keys()], latest, next }, options);
+    if (merged === undefined) return replaceRows(pages);
+    update({ ...merged, pages: pages.length, total: pages[0]?.total, polledAt: Date.now() });
   }
 
   async function addPage(): Promise<void> {
     if (list.next === undefined) return;
-    const [page] = await readPages({ cursor: list.next }, 1);
-    if (page) update(mergeNextPage(list, page, keys));
+    const pages = await readPages({ cursor: list.next }, 1);
+    // A row that belongs above the last shown one is offered, so that the order stays right.
+    const [shown, last] = [indexById(list.items), list.items.at(-1)];
+    const { above = [], rest = [] } = Object.groupBy(itemsOf(pages), (item) =>
+      last && !shown.has(idOf(item)) && isNewer(item, last) ? "above" : "rest",
+    );
+    const added = indexById(rest);
+    update({
+      // A row that is already shown keeps its place.
+      items: [...new Map([...shown, ...added]).values()],
+      gone: list.gone.filter((id) => !added.has(id)),
+      fresh: [...new Set([...list.fresh, ...above.map(idOf)])].filter((id) => !added.has(id)),
+      pages: list.pages + 1,
+      next: pages[0]?.next_cursor,
+    });
   }
 
   /** Only one read runs at a time, so an older answer never overwrites a newer one. */
@@ -193,6 +234,40 @@ export function createList<Item extends Record<IdField, string>, IdField extends
       slowdown: () => Math.max(1, (countPolledPages() + pushedOutPages()) / PAGES_AT_FULL_RATE),
     }),
     more: async () => (isLoading() ? undefined : load(addPage)),
-    show: () => load(async () => showOnly(await readPages({}, 1))),
+    show: () => load(async () => replaceRows(await readPages({}, 1))),
   };
 }
+
+/**
+ * Merges a poll with the shown rows. `ids` are those of its pages from the top, and `latest` also has
+ * the rows that were pushed off them.
+ *
+ * @returns undefined if the poll should replace all rows
+ */
+function mergePoll<Item extends Record<IdField, string>, IdField extends string>(
+  list: Readonly<ListState<Item>>,
+  { ids, latest, next }: { ids: string[]; latest: Map<string, Item>; next: string | undefined },
+  { idField, timeOf, follows }: ListOptions<Item, IdField>,
+) {
+  const shownIds = new Set<string>(list.items.map((item) => item[idField]));
+  const gone = [...shownIds].filter((id) => !latest.has(id));
+  // If all rows are gone, the answer replaces them. But the user must have seen them as gone
+  // before other rows take their place, or a click could hit the wrong one.
+  const cannotMislead = ids.length === 0 || list.gone.length === shownIds.size;
+  if ((gone.length === shownIds.size && cannotMislead) || follows) return undefined;
+
+  const unshown = ids.filter((id) => !shownIds.has(id));
+  // With a filter, rows that do not match can push the offered ones off the loaded pages.
+  const fresh = unshown.length === 0 && timeOf && next ? list.fresh : unshown;
+  return {
+    items: list.items.map((item) => latest.get(item[idField]) ?? item),
+    gone,
+    fresh,
+    isFreshCapped: Boolean(next) && fresh.includes(ids.at(-1) ?? ""),
+    // With new rows, the answer does not end where the shown rows do.
+    next: fresh.length === 0 ? next : list.next,
+  };
+}
+
+const itemsOf = <Item>(pages: readonly ListPage<Item>[]): Item[] =>
+  pages.flatMap(({ items }) => items);

@@ -1,7 +1,7 @@
 import type { JSX } from "@solidjs/web";
 import { Show } from "solid-js";
 import { aheadMilliseconds, now } from "../api/client.ts";
-import type { ListState } from "../api/list-merge.ts";
+import type { ListState } from "../api/list.ts";
 import { refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { clock, countText, number, t } from "../text/text.ts";
