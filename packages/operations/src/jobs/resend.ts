@@ -55,12 +55,7 @@ export async function startResend(worker: Worker): Promise<Action> {
       // The rows are closed before the subscriber has handled anything. This time tells the overview
       // that the work is still open. It is written first, so that the subscriber's next report is later.
       if (target?.own) await saveResendTime(target.endpoint, context.clock(), context);
-      const whyNotSent = target
-        ? await sendToSubscriber(subscriberRows, target.queueUrl, worker).then(
-            () => undefined,
-            classifyRefusal,
-          )
-        : "no_queue";
+      const whyNotSent = target ? await send(subscriberRows, target.queueUrl, worker) : "no_queue";
       await changeRows(subscriberRows, worker, (row, entry) =>
         whyNotSent
           ? ["not_sent", row, whyNotSent]
@@ -70,20 +65,22 @@ export async function startResend(worker: Worker): Promise<Action> {
   };
 }
 
-const sendToSubscriber = (rows: Rows, queueUrl: string, worker: Worker): Promise<void> =>
-  sendRows(rows, queueUrl, worker, (batch) => {
-    const messages = batch.map(({ row: _, message, ...ids }) => ({
-      ...markResent(message),
-      ...ids,
-    }));
-    return sendToQueue(worker.context.sqs, queueUrl, messages, worker.timeLeft);
-  });
-
-/** @throws a transient error again, so that the next worker retries */
-function classifyRefusal(error: unknown): "no_queue" | "access_denied" {
-  if (/QueueDoesNotExist|NonExistentQueue/.test(String(error))) return "no_queue";
-  if (/AccessDenied/.test(String(error))) return "access_denied";
-  throw error;
+/** @returns why the queue refuses them, if it does. A transient error is thrown, for the next worker. */
+async function send(rows: Rows, queueUrl: string, worker: Worker): Promise<string | undefined> {
+  try {
+    await sendRows(rows, queueUrl, worker, (batch) => {
+      const copies = batch.map(({ row: _, message, ...ids }) => ({
+        ...markResent(message),
+        ...ids,
+      }));
+      return sendToQueue(worker.context.sqs, queueUrl, copies, worker.timeLeft);
+    });
+    return undefined;
+  } catch (error) {
+    if (/QueueDoesNotExist|NonExistentQueue/.test(String(error))) return "no_queue";
+    if (/AccessDenied/.test(String(error))) return "access_denied";
+    throw error;
+  }
 }
 
 export async function forecastResend(
