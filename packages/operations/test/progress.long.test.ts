@@ -617,3 +617,13 @@ test("the first sample shows an old stall, also beside an event that has long wa
   const sample = buildQueueSample(content, { finished_at: now - 1_300_000 }, part);
   expect(judgeProgress(observeSample(undefined, sample, part), sample, part).state).toBe("stalled");
 });
+
+test("a stall that the oldest message has shown goes on when the first error is reported", () => {
+  const now = 1_800_000_000_000;
+  const part = buildQueueLimits(TIMEOUT, RETRY);
+  const oldest = { at: now - 40_000, ageSeconds: 40 };
+  const measured = { waiting: 6, taken: 6, finishedAt: now - 45_000, oldest, open: NO_ROWS };
+  const hung = observeSample(undefined, { ...measured, at: now, isFailing: false }, part);
+  const failing = { ...measured, at: now + 5_000, isFailing: true };
+  expect(judgeProgress(observeSample(hung, failing, part), failing, part).state).toBe("stalled");
+});

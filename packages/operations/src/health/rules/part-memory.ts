@@ -48,14 +48,14 @@ export function observeSample(
     // The wait can go on until the next sample, and CloudWatch measures whole minutes.
     waitInAgeUntil: sample.isAgeOfWait ? now + 2 * MINUTE_MILLISECONDS : before?.waitInAgeUntil,
   };
-  const isAllWorkNewer = (findBacklogAge(sample.oldest, times)?.at ?? 0) > finishedAt;
+  const oldest = findBacklogAge(sample.oldest, times);
   return {
     at: now,
     waiting: backlog,
     finishedAt,
     ...times,
     quiet: extendStreak(quiet, countBacklog, sample, finishedAt, partLimits),
-    ...observeStuck(before, sample, { finishedAt, hasProgressed, isAllWorkNewer }, partLimits),
+    ...observeStuck(before, { ...sample, oldest }, { finishedAt, hasProgressed }, partLimits),
     ...observeGrowth(before, sample, backlog, partLimits, finishedPerMinute),
     tally:
       finishedPerMinute === undefined

@@ -19,7 +19,7 @@ import { computeRates, findGrowthStart, RATE_MILLISECONDS } from "./growth.ts";
 import { findBacklogAge, type PartMemory } from "./part-memory.ts";
 import { computeTallyRate } from "./rates.ts";
 import { isOverdue, selectFailedRows, summarizeFailures } from "./retries.ts";
-import { computeAttemptLimit, type Limits, type Sample } from "./samples.ts";
+import { isOlderThanAttempt, type Limits, type Sample } from "./samples.ts";
 
 /**
  * @param memory the result of `observeSample` for this sample
@@ -34,7 +34,7 @@ export function judgeProgress(
   const { at: now, waiting: backlog, finishedAt } = memory;
   const oldest = findBacklogAge(sample.oldest, memory);
   const isOld = isOlderThanAttempt(oldest, partLimits);
-  const stalledSince = findStallStart(memory, { ...sample, oldest }, partLimits);
+  const stalledSince = memory.stuck?.hasOutlastedTimeout ? memory.stuck.since : undefined;
   const lateSince = findLateStart(memory, { ...sample, oldest }, partLimits);
   const growingSince = findGrowthStart(memory);
   const chooseState = (): c.Progress["state"] => {
@@ -70,18 +70,6 @@ export function judgeProgress(
   };
 }
 
-/** Since when work has been stuck, if that is longer than the timeout. */
-function findStallStart({ stuck, finishedAt }: PartMemory, sample: Sample, partLimits: Limits) {
-  if (stuck === undefined || stuck.hasOutlastedTimeout) return stuck?.since;
-  // The oldest message shows a stall that began before the first sample, unless the function has
-  // reported an error, a pause or a recent wait.
-  const { oldest, open, isFailing } = sample;
-  if (isFailing || open.isAnswering || selectFailedRows(open.all).length > 0) return undefined;
-  return oldest && oldest.at > finishedAt && isOlderThanAttempt(oldest, partLimits)
-    ? oldest.at
-    : undefined;
-}
-
 /** Since when work has waited, if that is longer than `behindSeconds`. */
 function findLateStart({ quiet }: PartMemory, { at, oldest, open }: Sample, partLimits: Limits) {
   const { behindSeconds } = partLimits;
@@ -92,9 +80,6 @@ function findLateStart({ quiet }: PartMemory, { at, oldest, open }: Sample, part
     quiet && at - quiet.since > behindSeconds * 1_000 ? quiet.since : undefined,
   );
 }
-
-export const isOlderThanAttempt = (oldest: Sample["oldest"], partLimits: Limits): boolean =>
-  (oldest?.ageSeconds ?? 0) * 1_000 > computeAttemptLimit(partLimits);
 
 const findEarliest = (...times: (number | undefined)[]): number | undefined =>
   times.filter((time) => time !== undefined).toSorted((a, b) => a - b)[0];

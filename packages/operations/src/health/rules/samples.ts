@@ -83,6 +83,9 @@ const SLACK_MILLISECONDS = 3_000;
 export const computeAttemptLimit = ({ timeoutSeconds }: Limits): number =>
   timeoutSeconds * 1_000 + SLACK_MILLISECONDS;
 
+export const isOlderThanAttempt = (oldest: Sample["oldest"], partLimits: Limits): boolean =>
+  (oldest?.ageSeconds ?? 0) * 1_000 > computeAttemptLimit(partLimits);
+
 export function buildQueueSample(
   queue: QueueContent,
   report: ProgressColumns,

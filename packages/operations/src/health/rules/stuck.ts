@@ -2,8 +2,15 @@
 // been finished after it, or if it is the only message that fails.
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { countRetryMessages } from "./retries.ts";
-import { type Count, countBesides, countNewWaits, type Limits, type Sample } from "./samples.ts";
+import { countRetryMessages, selectFailedRows } from "./retries.ts";
+import {
+  type Count,
+  countBesides,
+  countNewWaits,
+  isOlderThanAttempt,
+  type Limits,
+  type Sample,
+} from "./samples.ts";
 import { extendStreak, type Streak } from "./streak.ts";
 
 export interface Stuck {
@@ -18,17 +25,15 @@ interface LastProgress {
   readonly finishedAt: number;
   /** It came after the previous sample. */
   readonly hasProgressed: boolean;
-  /** The oldest message arrived after it, so nothing has been overtaken. */
-  readonly isAllWorkNewer: boolean;
 }
 
 export function observeStuck(
   before: Stuck | undefined,
   sample: Sample,
-  { finishedAt, hasProgressed, isAllWorkNewer }: LastProgress,
+  { finishedAt, hasProgressed }: LastProgress,
   partLimits: Limits,
 ): Stuck {
-  const { open, isFailing } = sample;
+  const { open, oldest, isFailing } = sample;
   const countUnpaused = (count: Count) =>
     countBesides([...open.waits, ...open.pauses], count, open);
   const countTaken = (count: Count) => countUnpaused({ ...count, waiting: count.taken });
@@ -42,6 +47,7 @@ export function observeStuck(
     ? unpaused
     : Math.min(taken, (before?.taken ?? 0) + limits.batchSize);
   const everOvertaken = Math.max(before?.overtaken ?? 0, hasProgressed ? stayedBehind : 0);
+  const isAllWorkNewer = oldest !== undefined && oldest.at > finishedAt;
   const overtaken = isAllWorkNewer ? 0 : Math.min(everOvertaken, unpaused);
 
   const time = isoTime(finishedAt);
@@ -58,5 +64,11 @@ export function observeStuck(
   const lateMilliseconds = newFailures > 1 ? 0 : partLimits.lateSeconds * 1_000;
   const streak = hasProgressed ? undefined : before?.stuck;
   const stuck = extendStreak(streak, countStuck, sample, finishedAt + lateMilliseconds, partLimits);
+
+  // The oldest message proves a stall at once, unless the function has reported something since.
+  const hasReported = isFailing || open.isAnswering || selectFailedRows(open.all).length > 0;
+  const isProven = isAllWorkNewer && !hasReported && isOlderThanAttempt(oldest, partLimits);
+  if (isProven && stuck && !stuck.hasOutlastedTimeout)
+    return { taken, overtaken, stuck: { ...stuck, since: oldest.at, hasOutlastedTimeout: true } };
   return { taken, overtaken, stuck };
 }
