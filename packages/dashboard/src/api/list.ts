@@ -76,7 +76,8 @@ export function createList<Item extends Record<IdField, string>, IdField extends
   const { name, idField, timeOf, everySeconds = () => POLL_SECONDS } = options;
   const idOf = (item: Item): string => item[idField];
   const isNewer = (a: Item, b: Item) => (timeOf?.(a) ?? "") > (timeOf?.(b) ?? "");
-  const indexById = (items: readonly Item[]) => new Map(items.map((item) => [idOf(item), item]));
+  const indexById = (pages: readonly ListPage<Item>[]) =>
+    new Map(pages.flatMap(({ items }) => items.map((item) => [idOf(item), item])));
   const [list, setList] = restoreOrCreate(`list ${name}`, () =>
     createStore<ListState<Item>>({
       items: [],
@@ -142,10 +143,11 @@ export function createList<Item extends Record<IdField, string>, IdField extends
 
   const [pushedOutPages, setPushedOutPages] = createSignal(0);
 
-  function replaceRows(pages: readonly ListPage<Item>[]): void {
-    setPushedOutPages(0);
+  /** @param merged undefined if the pages replace all rows */
+  function showPages(pages: readonly ListPage<Item>[], merged?: MergedRows<Item>): void {
+    if (!merged) setPushedOutPages(0);
     update({
-      items: [...indexById(itemsOf(pages)).values()],
+      items: [...indexById(pages).values()],
       gone: [],
       fresh: [],
       isFreshCapped: false,
@@ -153,6 +155,7 @@ export function createList<Item extends Record<IdField, string>, IdField extends
       next: pages.at(-1)?.next_cursor,
       total: pages[0]?.total,
       polledAt: Date.now(),
+      ...merged,
     });
   }
 
@@ -167,7 +170,7 @@ export function createList<Item extends Record<IdField, string>, IdField extends
     const count = readsAllPagesOnce ? list.pages : countPolledPages();
     readsAllPagesOnce = false;
     const pages = await readPages({}, count);
-    const answer = indexById(itemsOf(pages));
+    const answer = indexById(pages);
     const next = pages.at(-1)?.next_cursor;
     // The first page of a filter without matches says nothing about its other pages.
     if (count < list.pages && answer.size === 0 && next) {
@@ -176,21 +179,19 @@ export function createList<Item extends Record<IdField, string>, IdField extends
 
     const pushedOut = next ? await readPushedOut(answer, next) : [];
     setPushedOutPages(pushedOut.length);
-    const latest = indexById(itemsOf([...pushedOut, ...pages]));
-    const merged = mergePoll(list, { ids: [...answer.keys()], latest, next }, options);
-    if (merged === undefined) return replaceRows(pages);
-    update({ ...merged, pages: pages.length, total: pages[0]?.total, polledAt: Date.now() });
+    const latest = indexById([...pushedOut, ...pages]);
+    showPages(pages, mergePoll(list, [...answer.keys()], latest, next, options));
   }
 
   async function addPage(): Promise<void> {
     if (list.next === undefined) return;
     const pages = await readPages({ cursor: list.next }, 1);
     // A row that belongs above the last shown one is offered, so that the order stays right.
-    const [shown, last] = [indexById(list.items), list.items.at(-1)];
-    const { above = [], rest = [] } = Object.groupBy(itemsOf(pages), (item) =>
+    const [shown, last] = [indexById([list]), list.items.at(-1)];
+    const { above = [], rest = [] } = Object.groupBy(indexById(pages).values(), (item) =>
       last && !shown.has(idOf(item)) && isNewer(item, last) ? "above" : "rest",
     );
-    const added = indexById(rest);
+    const added = indexById([{ items: rest }]);
     update({
       // A row that is already shown keeps its place.
       items: [...new Map([...shown, ...added]).values()],
@@ -234,9 +235,14 @@ export function createList<Item extends Record<IdField, string>, IdField extends
       slowdown: () => Math.max(1, (countPolledPages() + pushedOutPages()) / PAGES_AT_FULL_RATE),
     }),
     more: async () => (isLoading() ? undefined : load(addPage)),
-    show: () => load(async () => replaceRows(await readPages({}, 1))),
+    show: () => load(async () => showPages(await readPages({}, 1))),
   };
 }
+
+type MergedRows<Item> = Pick<
+  ListState<Item>,
+  "items" | "gone" | "fresh" | "isFreshCapped" | "next"
+>;
 
 /**
  * Merges a poll with the shown rows. `ids` are those of its pages from the top, and `latest` also has
@@ -246,9 +252,11 @@ export function createList<Item extends Record<IdField, string>, IdField extends
  */
 function mergePoll<Item extends Record<IdField, string>, IdField extends string>(
   list: Readonly<ListState<Item>>,
-  { ids, latest, next }: { ids: string[]; latest: Map<string, Item>; next: string | undefined },
+  ids: readonly string[],
+  latest: ReadonlyMap<string, Item>,
+  next: string | undefined,
   { idField, timeOf, follows }: ListOptions<Item, IdField>,
-) {
+): MergedRows<Item> | undefined {
   const shownIds = new Set<string>(list.items.map((item) => item[idField]));
   const gone = [...shownIds].filter((id) => !latest.has(id));
   // If all rows are gone, the answer replaces them. But the user must have seen them as gone
@@ -268,6 +276,3 @@ function mergePoll<Item extends Record<IdField, string>, IdField extends string>
     next: fresh.length === 0 ? next : list.next,
   };
 }
-
-const itemsOf = <Item>(pages: readonly ListPage<Item>[]): Item[] =>
-  pages.flatMap(({ items }) => items);
