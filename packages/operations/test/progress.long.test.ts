@@ -263,10 +263,15 @@ test("waits that keep arriving are no stall, also if each first attempt is slow"
   expect(states.map((seen) => seen?.state)).not.toContain("stalled");
 });
 
-test.each([5, 60])(
-  "many slow waits after a burst are neither behind nor stalled, with a sample every %i s",
-  (pollSeconds) => {
-    const { step, send } = createModel({ pollSeconds, lateSeconds: () => 60 });
+test.each([
+  [5, 0],
+  [5, 60],
+  [60, 0],
+  [60, 60],
+])(
+  "many slow waits after a burst are not behind or stalled: a sample every %i s, counts %i s late",
+  (pollSeconds, late) => {
+    const { step, send } = createModel({ pollSeconds, lateSeconds: () => late });
     const random = createSeededRandom(pollSeconds);
     step("slow", 300);
     const states = Array.from({ length: 1_800 }, () => {
