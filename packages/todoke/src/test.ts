@@ -9,6 +9,7 @@ import { leaveAwsAccount } from "./try/test-account.ts";
 import { setTimeZone } from "./try/time-zone.ts";
 
 export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";
+export type { Send } from "@todoke/core/sending/send";
 export type { AppClient } from "./try/app-clients.ts";
 export type { AppEvent } from "./try/app-consumer.ts";
 export {

@@ -138,6 +138,7 @@ test("a new system passes, with one line for each check", async () => {
     "note Events schedule",
     "ok Events pending_ttl",
     "ok Events clock",
+    "ok Events timers",
     "ok Events subscription (subscriber Mailer)",
     "ok Events queue (subscriber Mailer)",
     "ok Events mapping (subscriber Mailer)",
@@ -146,7 +147,7 @@ test("a new system passes, with one line for each check", async () => {
     "ok Events dashboard",
     "note Events alarms",
     "",
-    "The stage local passed (ok: 18, note: 2).",
+    "The stage local passed (ok: 19, note: 2).",
     "",
   ]);
   // The option would change nothing here, and the app may have set it already.
@@ -181,7 +182,12 @@ test("it changes no row, sends no message, runs no handler and leaves a due even
   await saveNeedsRecord(toOpsTable(dynamodb, "Ops"), true);
   // An app may give its events any id, also that of the probe.
   for (const eventId of ["reminder", PROBE_EVENT_ID]) {
-    const timer = { eventId, eventType: "due", dueAt: "2020-01-01T00:00:00.000Z", body: "{}" };
+    const timer = {
+      eventId,
+      eventType: "due",
+      dueAt: "2020-01-01T00:00:00.000Z",
+      body: JSON.stringify(buildOrder("O-2")),
+    };
     const item = toTimerItem(
       { ...timer, group: "g" },
       { event_id: PROBE_EVENT_ID, event_type: "set" },
@@ -288,7 +294,11 @@ describe("functions", () => {
     "the sweeper cannot send timers without %s %s",
     async (service, call, about, text) => {
       answerTo("sweeper", call, denial(service), about);
-      await finds(new RegExp(`^failure function sweeper: It cannot use ${text.source}`));
+      const unchecked = call === "Query" ? [/^unknown timers/] : [];
+      await finds(
+        new RegExp(`^failure function sweeper: It cannot use ${text.source}`),
+        ...unchecked,
+      );
     },
   );
 
@@ -478,6 +488,7 @@ describe("tables", () => {
       // Only once, although four of its calls fail.
       /^failure function sweeper: It cannot use the table ProcessedEvents(?!.*It cannot use)/,
       /^unknown pending_ttl/,
+      /^unknown timers/,
     );
   });
 
@@ -487,7 +498,11 @@ describe("tables", () => {
     await send(
       new UpdateTableCommand({ TableName: "ProcessedEvents", GlobalSecondaryIndexUpdates }),
     );
-    await finds(/^failure table inbox: The index pending is missing/, /^unknown pending_ttl/);
+    await finds(
+      /^failure table inbox: The index pending is missing/,
+      /^unknown pending_ttl/,
+      /^unknown timers/,
+    );
   });
 
   test("the TTL is off, and then on another attribute", async () => {
@@ -549,7 +564,8 @@ describe("the sweeper", () => {
     await finds(/^warning schedule: An operator has paused the sweeper/);
     await ask("/sweeper/resume");
     whole.system.clock.advance(200_000);
-    await finds(/^failure schedule: The sweeper does not run/, /^warning clock: .* 2\d\d seconds/);
+    // A move of the Sandbox's clock is no fault of the machine's clock.
+    await finds(/^failure schedule: The sweeper does not run/);
   });
 });
 

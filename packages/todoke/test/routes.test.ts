@@ -226,7 +226,7 @@ describe("todoke start", () => {
   test("a failure is a 502, and the terminal has its cause", async () => {
     expect((await call("throw?token=a")).status).toBe(502);
     expect((await fetch(`${local.urlOf("Hang")}hang`)).status).toBe(502);
-    await local.prints(/^\[Echo\] GET \/throw: 502. RangeError: no \(at packages\/.*echo.ts:4\)$/m);
+    await local.prints(/^\[Echo\] GET \/throw: 502. RangeError: no \(at packages\/.*echo.ts:5\)$/m);
     await local.prints(/^\[Hang\] GET \/hang: 502. The function has timed out$/m);
     expect((await call("", { method: "POST", body: "a".repeat(6_300_000) })).status).toBe(413);
   });
@@ -234,7 +234,7 @@ describe("todoke start", () => {
   test("an unhandled rejection is a 502, and one line with its place", async () => {
     expect((await call("reject")).status).toBe(502);
     await local.prints(
-      /^\[Echo\] Unhandled Promise Rejection: RangeError: late \(at packages\/.*echo.ts:5\)$/m,
+      /^\[Echo\] Unhandled Promise Rejection: RangeError: late \(at packages\/.*echo.ts:6\)$/m,
     );
     expect(local.output()).not.toMatch(/.{1000}/);
   });

@@ -71,6 +71,7 @@ const RESULTS = {
     const event = defineEvent(shape);
     export const trial = await todoke.tryEvent(event, {});
     export const all = await todoke.tryConsumer({ events: [event] }, []);
+    export const whole = await todoke.tryApp({ events: [event] }, {}, async (app) => ({ ...app }));
     export const handled = await todoke.trySubscriber({ on: async () => {} }, ${NOTIFICATION});
     export const fields = [{ ...trial }, { ...handled }, all.events.filter((one) => "eventId" in one)] as const;
     export const refused = all.events.filter((one) => one.outcome === "refused");

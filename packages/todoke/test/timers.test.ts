@@ -59,6 +59,7 @@ const buildConfiguration = (postgresPort: string) => `export default $config({
     const tables = [
       new sst.aws.Dynamo("Shop", byKey),
       new sst.aws.Dynamo("Bookings", byKey),
+      new sst.aws.Dynamo("Billing", byKey),
       new sst.aws.Dynamo("Timers", { fields: { pk: "string", sk: "string" }, primaryIndex: { hashKey: "pk", rangeKey: "sk" } }),
     ];
     const dev = { host: "127.0.0.1", port: ${postgresPort}, username: "postgres", password: "postgres", database: "postgres" };

@@ -70,7 +70,7 @@ const runningAgendas = trackTrials<Agenda>();
  * @returns what `test` returns
  * @throws what `test` throws, or if an event still waits for another one at the end
  * @example
- * await tryApp({ events, subscribers: [mail] }, { now: new Date("2030-04-01") }, async (app) => {
+ * await tryApp({ events }, { now: new Date("2030-04-01") }, async (app) => {
  *   await app.send(trialStarted, { id: "b" });
  *   await app.advanceTo(new Date("2030-04-22"));
  *   expect(await app.rows()).toMatchObject([{ status: "expired" }]);
