@@ -10,7 +10,7 @@
 // | idle    | None of these.                                                                     |
 //
 // Pauses of `RetryAfter`, a single failing message, and work that other work has overtaken are no
-// stall.
+// stall. A stall of a function that reports nothing is `unknown` until a message is old.
 // docs/adr/0021-progress.md has the reasons. Times are epoch milliseconds.
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
